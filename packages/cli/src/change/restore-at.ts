@@ -32,12 +32,10 @@ export class SourcesAt implements Disposable {
     const { terminal } = this.#inputs;
     const known = await memoryOf(this.#site, terminal).recall();
     const options = { ...known, atMs: this.#atMs, folder: this.#folder, path, signal: terminal.signal };
-    const { place, lastWriteMs, mayEndEarly, warnings, ...source } = await this.#find(options).finally(
-      terminal.progress.clear,
-    );
+    const { place, lastWriteMs, warnings, ...source } = await this.#find(options).finally(terminal.progress.clear);
     const text =
-      mayEndEarly === true
-        ? `${source.databaseName} as of ${dateText(lastWriteMs)}, from ${place}. This data ends before the requested time, ${dateText(this.#atMs)}`
+      source.endsEarly !== undefined
+        ? `${source.databaseName} as of ${dateText(lastWriteMs)}, from ${place}`
         : `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place} (last write: ${dateText(lastWriteMs)})`;
     print(
       { ...terminal, out: terminal.err },

@@ -27,6 +27,7 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "SOURCE_CLUSTER",
   "SOURCE_SMALLER",
   "SOURCE_BEHIND",
+  "SOURCE_ENDS_EARLY",
   "PAIR_APART",
   "PAIR_INCOMPLETE",
   "STILL_ALIVE",

@@ -163,6 +163,8 @@ export interface SourceFacts {
   readonly isOwn?: boolean | undefined;
   /** Added by a survey: why its cluster may be an empty one, as the rest of a sentence about that cluster. */
   readonly doubt?: string | undefined;
+  /** For a point-in-time restore: the file may lack the writes from `endMs` to the requested `atMs`. */
+  readonly endsEarly?: { readonly endMs: number; readonly atMs: number } | undefined;
   /** The file whose earlier state this one has. */
   readonly cutFrom?: string | undefined;
   /** Added by a survey: the settings of the running servers that this file lacks. For a file on another host: all of them. */

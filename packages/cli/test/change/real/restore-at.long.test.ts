@@ -57,6 +57,9 @@ describe.skipIf(realOvs() === "skip")("restore --at", { timeout: 240_000 }, () =
 
     const unborn = await ovnha(lab, ["restore", copy, "--at", "2020-01-01 00:00", "--dry-run"]);
     expect([unborn.code, unborn.output]).toEqual([3, expect.stringContaining("no database log covers")]);
+    const early = await ovnha(lab, ["restore", backups, "--at", at, "--accept", "still-alive", "--yes"]);
+    expect([early.code, early.output]).toEqual([1, expect.stringContaining("SOURCE_ENDS_EARLY")]);
+    expect(flat(early.output)).toContain(`ovnha restore --at ${at}`);
     const restored = await ovnha(lab, ["restore", copy, "--at", at, "--accept", "still-alive", "--yes"]);
     expect(restored.code, restored.output).toBe(0);
     expect((await writesOn(await lab.leader())).sort()).toEqual(wanted.sort());

@@ -4,6 +4,7 @@ import { openRecords } from "../../plan/record.ts";
 import { timerWarnings } from "../../survey/election-timer.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
+import { timeText } from "../recover/time-text.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
 import { AWAITED, isAwaited, stageBlockers } from "../northbound-first.ts";
 import { checkBehind } from "./check-behind.ts";
@@ -36,6 +37,7 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
   for (const source of sources) {
     checkBehind(restore, findings, source);
     checkDoubt(findings, source);
+    checkReach(findings, source);
     if (ordinary.includes(source)) checkOrigin(restore, findings, source);
   }
   checkContested(restore, findings);
@@ -48,6 +50,20 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
   const [first] = site.members;
   if (first !== undefined) judgeVersions(facts, first.name, site.profile.form !== "cluster", findings);
   return findings;
+}
+
+/** A source that ends before the requested time would discard writes that the operator has asked to keep. */
+function checkReach(findings: Findings, { databaseName, endsEarly }: SourceFacts): void {
+  if (endsEarly === undefined) return;
+  const { endMs, atMs } = endsEarly;
+  findings.refuse(
+    "SOURCE_ENDS_EARLY",
+    `this ${databaseName} data ends at ${timeText(endMs)}, and lacks any writes from then until the requested time, ${timeText(atMs)}`,
+    {
+      text: "to search the members' logs and the continuous backup for that time, run {command}",
+      command: ovnha("restore", "--at", new Date(atMs).toISOString()),
+    },
+  );
 }
 
 function checkStage(restore: Restore, findings: Findings, given: readonly SourceFacts[]): void {

@@ -48,7 +48,10 @@ export const PERIODIC_BACKUPS: Group = {
       `,
       needsStart: true,
     },
-    { name: "--at after its end", command: "ovnha restore northbound/*.db --at $(date -u +%FT%T.%3NZ) --yes" },
+    {
+      name: "--at after its end",
+      command: "ovnha restore northbound/*.db --at $(date -u +%FT%T.%3NZ) --accept source-ends-early --yes",
+    },
   ],
 };
 
@@ -88,7 +91,7 @@ export const CONTINUOUS_BACKUPS: Group = {
     },
     {
       name: "--at after the end of a copy without its state file",
-      command: "ovnha restore bare/*.db --at $(date -u +%FT%T.%3NZ) --yes",
+      command: "ovnha restore bare/*.db --at $(date -u +%FT%T.%3NZ) --accept source-ends-early --yes",
     },
   ],
 };

@@ -84,7 +84,10 @@ export const MEMBER_LOGS: Group = {
       command: 'gzip copy.db; ovnha restore copy.db.gz --at "$(TZ=EST5 date -R -d @$EARLY)" --yes',
       rows: NORTHBOUND_EARLY,
     },
-    { name: "a copy, after its end", command: "ovnha restore copy.db --at $(date -u +%FT%T.%3NZ) --yes" },
+    {
+      name: "a copy, after its end",
+      command: "ovnha restore copy.db --at $(date -u +%FT%T.%3NZ) --accept source-ends-early --yes",
+    },
     {
       name: "a copy, with a relative time",
       command: 'ovnha restore copy.db --at "$(($(date +%s) - LATE))s ago" --yes',

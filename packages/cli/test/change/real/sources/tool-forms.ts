@@ -25,7 +25,7 @@ export const TOOL_OUTPUT: Group = {
     },
     {
       name: "ovsdb-client backup, --at after its end",
-      command: "ovnha restore client/nb.db --at $(date -u +%FT%T.%3NZ) --yes",
+      command: "ovnha restore client/nb.db --at $(date -u +%FT%T.%3NZ) --accept source-ends-early --yes",
     },
     { name: "Kube-OVN's .backup files, as a directory", command: "ovnha restore kube-ovn --yes", databases: BOTH },
     { name: "cluster-to-standalone after a compaction", command: "ovnha restore compacted.db --yes" },
@@ -67,6 +67,9 @@ export const STANDALONE_FILES: Group = {
       command: "ovnha restore live/ovnnb_db.db --at $(date -u -d @$EARLY +%FT%TZ) --yes",
       rows: NORTHBOUND_EARLY,
     },
-    { name: "--at after its end", command: "ovnha restore live/ovnnb_db.db --at $(date -u +%FT%T.%3NZ) --yes" },
+    {
+      name: "--at after its end",
+      command: "ovnha restore live/ovnnb_db.db --at $(date -u +%FT%T.%3NZ) --accept source-ends-early --yes",
+    },
   ],
 };

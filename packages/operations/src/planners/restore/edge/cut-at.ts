@@ -15,8 +15,6 @@ export type SourceAt = SourceFacts & {
   readonly place: string;
   /** The time of the last write that it has, in ms since 1970. */
   readonly lastWriteMs: number;
-  /** True if the file may lack writes between `lastWriteMs` and the requested moment. */
-  readonly mayEndEarly?: boolean | undefined;
   /** Why it may not be the state of that moment. */
   readonly warnings: readonly string[];
 };
@@ -24,8 +22,8 @@ export type SourceAt = SourceFacts & {
 type CutOptions = {
   readonly atMs: number;
   readonly folder: string;
-  /** What it means if the file has no write after the moment: there was none, the result needs a warning, or it is useless. */
-  readonly atEnd: "trust" | "warn" | "skip";
+  /** What it means if the file has no write after the moment: there was none, the operator must decide, or the file is useless. */
+  readonly atEnd: "trust" | "doubt" | "skip";
   readonly absences?: readonly Absence[] | undefined;
   readonly signal?: AbortSignal | undefined;
 };
@@ -52,17 +50,12 @@ export async function cutAt(
   }
   const endsEarlier = later === 0 && stream === undefined && state.dateMs < atMs;
   if (endsEarlier && (isBehind || atEnd === "skip")) return undefined;
-  const mayEndEarly = endsEarlier && atEnd === "warn";
+  const mayEndEarly = endsEarlier && atEnd === "doubt";
   const path = join(folder, `${about.name}-at-${new Date(atMs).toISOString().replace(/[-:]/g, "")}.db`);
   const comment = `as of ${timeText(mayEndEarly ? state.dateMs : atMs)}`;
   await flatten(file, path, { includeUncommitted: true, index: state.index, comment, signal });
 
   const warnings = [...doubts];
-  if (mayEndEarly)
-    warnings.push(
-      "the file ends before the requested time. If it was copied before that time, writes may be missing. " +
-        "If you have a later copy, restore from that copy instead",
-    );
   if (misdated > 0)
     warnings.push(
       `the restore also loses ${plural(misdated, "write")} dated before the requested time. ` +
@@ -73,7 +66,7 @@ export async function cutAt(
     takenMs: mayEndEarly ? Math.min(atMs, about.modifiedMs) : atMs,
     place,
     lastWriteMs: state.dateMs,
-    mayEndEarly,
+    endsEarly: mayEndEarly ? { endMs: state.dateMs, atMs } : undefined,
     warnings,
   };
   if (stream !== undefined) {

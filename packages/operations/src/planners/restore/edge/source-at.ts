@@ -37,8 +37,8 @@ export type SourceAtOptions = Pick<SiteSurveyOptions, "history" | "accepted" | "
 };
 
 /**
- * Writes the rows of a moment into a standalone file, and returns it as a source for `planRestore`. A backup from before
- * the moment is returned as it is, with `mayEndEarly`.
+ * Writes the rows of a moment into a standalone file, and returns it as a source for `planRestore`. A file that ends before
+ * the moment is returned with `endsEarly`, which `planRestore` refuses unless `SOURCE_ENDS_EARLY` is accepted.
  *
  * @throws PlanError `NOT_FOUND`, with the nearest usable moments, if no file covers the moment; `ARGUMENT` for a moment to come.
  */
@@ -124,13 +124,13 @@ async function fromFile(path: string, options: SourceAtOptions): Promise<SourceA
   const { atMs, signal } = options;
   const whole = await readSource(path, { signal });
   if (whole.kind !== "backup") {
-    const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd: "warn" }), signal);
+    const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd: "doubt" }), signal);
     const source = await search.inFiles([path]);
     if (source === undefined) throw unreached(atMs, reasonsOf(search), []);
     return { ...source, left: whole.left };
   }
-  const warnings = ["a periodic backup has no log, so writes between the backup and the requested time are also lost"];
-  if (whole.takenMs <= atMs) return { ...whole, place: path, lastWriteMs: whole.takenMs, mayEndEarly: true, warnings };
+  const endMs = whole.takenMs;
+  if (endMs <= atMs) return { ...whole, place: path, lastWriteMs: endMs, endsEarly: { endMs, atMs }, warnings: [] };
   const others = await readableEntries([backupDirectoryOf(path)], whole.databaseName);
   throw unreached(atMs, [`${path} is a backup taken at ${timeText(whole.takenMs)}`], [backupHint(others, atMs)]);
 }
