@@ -155,7 +155,8 @@ describe.skipIf(realOvs() !== "present")("an archive in a pipe", { timeout: 180_
     const fake = fakeTerminal();
     const err = (text: string): void => void (text.startsWith("[1/") && fake.abort());
     const pipeIn = (): Readable => Readable.from([readFileSync(env.ARCHIVE)]);
-    expect(await runOvnha(["restore", "-", "--work", work, "--yes"], { ...fake, err, pipeIn }), fake.text()).toBe(130);
+    const args = ["restore", "-", "--work", work, "--site", env.OVNHA_SITE, "--yes"];
+    expect(await runOvnha(args, { ...fake, err, pipeIn }), fake.text()).toBe(130);
     expect(existsSync(join(work, "nb.standalone.db"))).toBe(false);
     expect(sh(`cat "$ARCHIVE" | ovnha restore - --work ${work} --yes`).code).toBe(64);
 
