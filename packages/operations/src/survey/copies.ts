@@ -29,6 +29,8 @@ export type Copy = {
   /** The evidence leaves open whether it or the source has the site's data, or it is a backup that is ahead of its own cluster. */
   readonly isDisputed: boolean;
   readonly beganWithRows: boolean;
+  /** A member's log goes back to the cluster's first entry. Backups and compacted logs only show that it began no later. */
+  readonly isBeginningKnown: boolean;
   /** For backups, these are the times of the first and the last one. */
   readonly firstWriteMs: number | undefined;
   readonly lastWriteMs: number | undefined;
@@ -68,6 +70,7 @@ export function copyOf(
     isOnSourceLine: isSameLine(situation, source, id),
     isDisputed: false,
     beganWithRows: facts?.began === "with rows" || backups?.beganWithRows === true,
+    isBeginningKnown: isInFiles && facts?.began !== "unknown",
     firstWriteMs: isInFiles ? facts?.bornMs : backups?.firstMs,
     lastWriteMs,
     clientRows: options.rows?.[key]?.[id] ?? backups?.clientRows,

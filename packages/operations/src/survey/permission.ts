@@ -39,8 +39,8 @@ function isContainedIn(source: Copies["source"], copy: Copy): boolean {
 function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy): boolean {
   if (copy.isOnSourceLine || copy.beganWithRows || copy.isDisputed) return false;
   const isSmall = (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
-  // Backups do not show when their cluster began. That can have been at any time since the source's last write.
-  const earliestMs = copy.servers.length === 0 ? source.lastWriteMs : undefined;
+  // A cluster whose beginning is not known can have begun at any time since the source's last write.
+  const earliestMs = copy.isBeginningKnown ? undefined : source.lastWriteMs;
   const usedMs = (copy.lastWriteMs ?? Number.NaN) - Math.min(copy.firstWriteMs ?? Number.NaN, earliestMs ?? Infinity);
   const isRefilled =
     northbound !== undefined && (sourceHasLeader || northbound.some((other) => isFromSameWipe(other, copy)));

@@ -14,7 +14,7 @@ export interface ClusterFacts {
   readonly totalRows: number;
   /** Of Southbound: its datapaths. Of Northbound: the switches and routers, each of which needs one. */
   readonly datapaths?: number | undefined;
-  /** When it was created, or a time before that, in ms since 1970. Undefined if that is not known. */
+  /** When it was created, in ms since 1970. After a compaction it is the lock file's date, which can be later or earlier. */
   readonly bornMs: number | undefined;
   /** How it began. `unknown`: its log was compacted. */
   readonly began: "empty" | "with rows" | "unknown";

@@ -53,21 +53,25 @@ describe("a second cluster with a quorum", () => {
   test("is discarded without a flag only if it is the small, recent result of a wipe", async () => {
     await fc.assert(
       fc.property(histories, ({ origin, isCompacted, rows, usedHours }) => {
-        // A compaction hides that a cluster began with rows, so foreign data then looks like the result of a wipe.
-        fc.pre(!(isCompacted && origin === "manual restore of another site"));
         const facts = {
           began: isCompacted ? "unknown" : origin === "wipe" ? "empty" : "with rows",
           globalRow: origin === "manual restore" ? "original" : "other",
           bornMs: -usedHours * HOUR_MS,
         } as const;
         const { steps, blockers } = planFor(rows, facts);
-        const isDispensable = origin === "wipe" && rows <= 300 && usedHours < 24;
+        // After a compaction, only the lock file has a date, and the cluster may be as old as the original's last write.
+        const isDispensable = origin === "wipe" && !isCompacted && rows <= 300 && usedHours < 24;
         expect(steps.length > 0).toBe(isDispensable);
         if (isDispensable) return;
         expect(blockers).toContainEqual(expect.objectContaining({ flags: ["--accept", "second-cluster"] }));
         expect(planFor(rows, facts, { accept: ["SECOND_CLUSTER"] }).rebuilt).toHaveLength(2);
       }),
     );
+  });
+
+  test("is discarded after a compaction if the original was written within its last day", () => {
+    const lastWriteMs = ORIGINAL_MS + 23 * HOUR_MS;
+    expect(planFor(5, { bornMs: lastWriteMs, lastWriteMs }).rebuilt).toHaveLength(2);
   });
 
   test("has the same number of rows in the table and in the question", () => {
