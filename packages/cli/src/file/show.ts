@@ -37,8 +37,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 
 /** Throws if the file does not cover the moment. */
 async function warnAboutMoment({ file, stream }: OpenFile, atMs: number, { err, signal }: Terminal): Promise<void> {
-  if (atMs > Date.now())
-    err(`warning: ${dateText(atMs)} is in the future. Times are UTC unless you add a time zone, such as +01:00\n`);
+  if (atMs > Date.now()) err(`warning: ${dateText(atMs)} is in the future. Check the time zone\n`);
   for (const warning of await checkMoment(file, stream, atMs, signal)) err(`warning: ${warning}\n`);
 }
 
