@@ -29,6 +29,11 @@ async function sourceAt(place: string, at: number): Promise<SourceAt> {
   return readSourceAt(site, { path, atMs: minute(at), folder: newDirectory() });
 }
 
+test("a source remembers the file and the time that were asked for", async () => {
+  const { backups, older } = prepare();
+  expect((await sourceAt(backups, 11)).requested).toEqual({ path: older, atMs: minute(11) });
+});
+
 test("list shows the reach and the gaps", async () => {
   const { code, out } = await run("backup", "list", prepare().backups);
   expect(code).toBe(0);

@@ -165,6 +165,8 @@ export interface SourceFacts {
   readonly doubt?: string | undefined;
   /** For a point-in-time restore: the file may lack the writes from `endMs` to the requested `atMs`. */
   readonly endsEarly?: { readonly endMs: number; readonly atMs: number } | undefined;
+  /** For a point-in-time restore from a given file: that file and the time. `path` may then be a temporary file. */
+  readonly requested?: { readonly path: string; readonly atMs: number } | undefined;
   /** The file whose earlier state this one has. */
   readonly cutFrom?: string | undefined;
   /** Added by a survey: the settings of the running servers that this file lacks. For a file on another host: all of them. */

@@ -29,6 +29,26 @@ const running = (name: string, cid: string): MemberDatabaseFacts => {
   return { ...facts, fileCid: cid, server: server && { ...server, cid } };
 };
 
+describe("the first stage of a point-in-time restore", () => {
+  const atMs = SOURCE.takenMs;
+  const firstStage = (southbound: SourceFacts): RestorePlan =>
+    planRestore(
+      makeSite(),
+      makeFacts(() => WIPED, [SOURCE, southbound]),
+      { northboundFirst: true },
+    );
+
+  test("names the original file and the time for the second, because the cut file is temporary", () => {
+    const { next } = firstStage({ ...SB, path: "/tmp/cut.db", requested: { path: SB.path, atMs } });
+    expect(next?.flags).toEqual(["restore", SB.path, "--at", new Date(atMs).toISOString(), "--resynchronized"]);
+  });
+
+  test("is refused if the source of the second ends early", () => {
+    const { blockers } = firstStage({ ...SB, endsEarly: { endMs: atMs - 1, atMs } });
+    expect(blockers.map(({ code }) => code)).toContain("SOURCE_ENDS_EARLY");
+  });
+});
+
 describe("a source that is behind", () => {
   const aside = (cid: string, index: number): RowReference[] => [
     { database: "nb", what: "n1's old file", rows: {}, cid, index, isSetAside: true },

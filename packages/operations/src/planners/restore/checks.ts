@@ -37,9 +37,9 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
   for (const source of sources) {
     checkBehind(restore, findings, source);
     checkDoubt(findings, source);
-    checkReach(findings, source);
     if (ordinary.includes(source)) checkOrigin(restore, findings, source);
   }
+  for (const source of given) checkReach(findings, source);
   checkContested(restore, findings);
 
   // The site works afterwards.

@@ -95,6 +95,11 @@ function clusterFields(restore: Restore): Pick<Plan, "clusterIds" | "givesUp" | 
 function secondStage({ facts, current }: Restore, given: readonly SourceFacts[], { accepted }: Findings): PlanFinding {
   const source = given.find(({ database }) => database === "sb");
   const hasSurvived = current.sb.clusterIds.some((cluster) => facts.accidental?.includes(cluster) !== true);
-  const command = source === undefined || hasSurvived ? ["recover"] : ["restore", source.path, ...accepted];
+  const command = source === undefined || hasSurvived ? ["recover"] : ["restore", ...namesOf(source), ...accepted];
   return { ...AWAITED, flags: [...command, "--resynchronized"] };
+}
+
+/** Returns the arguments with which a later command reads the same data. */
+function namesOf({ path, requested }: SourceFacts): string[] {
+  return requested === undefined ? [path] : [requested.path, "--at", new Date(requested.atMs).toISOString()];
 }

@@ -80,6 +80,15 @@ export const CONTINUOUS_BACKUPS: Group = {
       rows: BOTH_EARLY,
     },
     {
+      name: "--at in two stages, with the printed command",
+      command: `
+        ovnha restore backups --at $(date -u -d @$EARLY +%FT%TZ) --northbound-first --yes >first
+        eval "$(tail -n 1 first) --yes"
+      `,
+      databases: BOTH,
+      rows: BOTH_EARLY,
+    },
+    {
       name: "--at in a tar.gz",
       command: "tar -czf all.tgz backups; ovnha restore all.tgz --at $(date -u -d @$EARLY +%FT%TZ) --yes",
       databases: BOTH,

@@ -1,4 +1,5 @@
 /** Makes the source of a restore from the state that a log had at an earlier moment. */
+import { resolve } from "node:path";
 import type { CatalogueEntry } from "@ovnha/backup";
 import {
   backupDirectoryOf,
@@ -50,7 +51,8 @@ export async function readSourceAt(site: Site, options: SourceAtOptions): Promis
     });
   if (path === undefined) return fromSite(site, options);
   const stream = await readContinuousEntry(path);
-  return stream === undefined ? fromFile(path, options) : fromStream(stream, options);
+  const source = await (stream === undefined ? fromFile(path, options) : fromStream(stream, options));
+  return { ...source, requested: { path: resolve(path), atMs } };
 }
 
 async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt> {
