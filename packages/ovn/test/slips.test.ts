@@ -1,4 +1,5 @@
 /** Slips that plain `node` lets through. Each is refused before anything is written, or does what was meant. */
+import { inspect } from "node:util";
 import { startServer } from "@ovnha/server";
 import { afterAll, expect, test } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";
@@ -107,8 +108,28 @@ test("a map can be read like an object, and a set like an array", async () => {
   await db.transact((tx: Unchecked) => tx.insert("Address_Set", { name: "two", addresses: ["::1", "::2"] }));
   const [{ addresses }] = await db.select("Address_Set", { where: { name: "two" } });
   expect([addresses.length, addresses[1], addresses[2]]).toEqual([2, "::2", undefined]);
+  expect(addresses[2 ** 64]).toBeUndefined();
   expect(nb[T].filter((row: Unchecked) => row.other_config.mtu !== "1400")).toMatchObject([{ name: "db" }]);
   expect(() => Object.assign(nb[T].find(web).other_config, { mtu: "9000" })).toThrow("must not be changed");
+});
+
+test("mutate lets a function destructure a set or map that it then leaves alone", async () => {
+  const write = ({ external_ids, acls, other_config }: Unchecked) => {
+    external_ids.set("owner", "me");
+    for (const acl of []) acls.insert(acl);
+    for (const key of []) other_config.delete(key);
+  };
+  await db.transact((tx: Unchecked) => tx.where(T, web).mutate(write));
+  expect((await db.select(T, { where: web }))[0].external_ids.get("owner")).toBe("me");
+});
+
+test("a verb that takes a name can be given to map", async () => {
+  await db.change("me", (ovn: Unchecked) => ["x", "y"].map(ovn.addressSet).map((set: Unchecked) => set.ensure()));
+  expect(await db.select("Address_Set", { where: { name: "y" } })).toHaveLength(1);
+});
+
+test("a set gives an ordinary Set to inspect, because Deno would print its prototypes", () => {
+  expect(Object.getPrototypeOf(nb[T].find(web).ports[inspect.custom]())).toBe(Set.prototype);
 });
 
 test("transactRaw does not ignore a lock", async () => {

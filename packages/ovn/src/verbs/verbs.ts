@@ -197,8 +197,9 @@ export function recordVerbs(owner: string, write: (ovn: OvnVerbs) => unknown): u
   };
   const named =
     (table: string) =>
-    (name: string, extra?: never): Verbs =>
-      row(table, { name }, extra);
+    // As the callback of `map`, a verb also gets an index and the array.
+    (name: string, extra?: never, array?: unknown): Verbs =>
+      row(table, { name }, Array.isArray(array) ? undefined : extra);
   const result = write({
     switch: named("Logical_Switch"),
     router: named("Logical_Router"),

@@ -48,7 +48,9 @@ export function recordMutations(table: string, encoder: Encoder, write: (row: Ro
   });
   synchronous(write(row), "mutate");
   const changed = new Set(mutations.map((mutation) => (mutation as readonly Json[])[0]));
-  for (const column of recorders.keys()) if (!changed.has(column)) refuseRead(table, column);
+  // A set or map is truthy in a real row too, and its recorder refuses other tests. It may be destructured and left alone.
+  const isCollection = (column: string): boolean => ["set", "map"].includes(encoder.columnKind(table, column));
+  for (const column of recorders.keys()) if (!changed.has(column) && !isCollection(column)) refuseRead(table, column);
   return mutations;
 }
 

@@ -10,7 +10,7 @@ export const readEntry: Read<ReadonlyMap<unknown, unknown>> = (map, name) => map
 
 export const readElement: Read<ReadonlySet<unknown>> = (set, name) => {
   if (name === "length") return set.size;
-  return /^\d+$/.test(name) ? set.values().drop(Number(name)).next().value : undefined;
+  return /^\d+$/.test(name) && Number(name) < set.size ? set.values().drop(Number(name)).next().value : undefined;
 };
 
 /**

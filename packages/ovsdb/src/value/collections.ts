@@ -56,6 +56,10 @@ defineMethods(ValueSet.prototype, {
   toString(this: Set<unknown>): string {
     return [...this].join();
   },
+  // Otherwise Deno prints the chain of prototypes.
+  [Symbol.for("nodejs.util.inspect.custom")](this: Set<unknown>): Set<unknown> {
+    return new Set(this);
+  },
 });
 defineMethods(ValueMap.prototype, {
   put: Map.prototype.set,
