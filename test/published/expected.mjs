@@ -15,7 +15,7 @@ export const EXPECTED = {
     prints:
       /parentSpanContext: \{[^}]*spanId: '(\w+)'.*name: 'transact OVN_Northbound'.*'ovnha.client': 'api'.*'ovnha.endpoint': 'tcp:.*name: 'request',\s+id: '\1'/s,
   },
-  "library-matches-1": { prints: /there is no address set client; did you mean \$clients\?/ },
+  "library-matches-1": { prints: /there is no address set client;\s+did you mean \$clients\?/ },
   "library-reconciler-1": { prints: /\+ Logical_Switch web \/ ports vm1.*- Logical_Switch web \/ ports vm1/s },
   "library-reconciler-2": { prints: /blue exists; active: true/ },
   "library-reconciler-3": { prints: /\+ Logical_Switch web \/ ports web-gw/ },
