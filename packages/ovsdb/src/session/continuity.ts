@@ -23,8 +23,9 @@ export function isContinuityCheck(params: readonly Json[]): boolean {
 
 /** Returns whether the server can be used now. Otherwise the check is running, and its result follows in a later step. */
 export function checkContinuity(state: SessionState, link: LinkState, isNewCluster: boolean): boolean {
-  if (link.continuity === "passed" || !needsCheck(state, link, isNewCluster)) return true;
+  // A running check may close the connection, even if it is no longer needed.
   if (link.continuity === "checking") return false;
+  if (link.continuity === "passed" || !needsCheck(state, link, isNewCluster)) return true;
   link.continuity = "checking";
   link.deadlineMs = state.nowMs + state.options.limits.snapshotMs;
   if (state.globalRow === undefined) state.out.push({ type: "sampleWanted", link: link.id });

@@ -19,6 +19,8 @@ import {
   waitFor,
 } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
+import type { Dialer } from "../../src/connection/connection.ts";
+import { socketDialer } from "../../src/connection/edge/socket.ts";
 import { openDatabase, type OpenOptions } from "../../src/index.ts";
 import { LAB } from "../support/lab-schema.ts";
 
@@ -190,6 +192,27 @@ describe.skipIf(realOvs() === "skip").concurrent("a new cluster", () => {
     expect(db.status.reasons[0]?.detail).toMatch(/only \d+ of 30 rows/);
     await restore(south.remote, backup, "OVN_Southbound");
     expect(await db.select("Datapath_Binding")).toHaveLength(NAMES.length);
+  });
+
+  test("is not used before a running check has ended, even if the program names its ID meanwhile", async () => {
+    await using cluster = await filledCluster();
+    let onCheck = (): void => {};
+    const transport: Dialer = (endpoint, events, sink) => {
+      const link = socketDialer()(endpoint, events, sink);
+      const send = link.send.bind(link);
+      link.send = (message, ...rest) => {
+        if (/NB_Global.*compare with the known data/.test(JSON.stringify(message))) queueMicrotask(onCheck);
+        return send(message, ...rest);
+      };
+      return link;
+    };
+    await using client = await openClient(cluster.remote, true, { transport });
+    await recreate(cluster);
+    await client.expectRefusal(/looks wiped/);
+    const remote = `${cluster.remote},cid:${await cluster.cid()}`;
+    onCheck = () => client.db.setRemotes(remote);
+    await client.db.transact((tx) => void tx.insert("Logical_Switch", { name: "new" }));
+    expect(client.switches?.size).toBe(1);
   });
 
   test("is accepted empty if the program names its ID", async () => {
