@@ -90,7 +90,7 @@ export const MEMBER_LOGS: Group = {
     },
     {
       name: "a copy, with a relative time",
-      command: 'ovnha restore copy.db --at "$(($(date +%s) - LATE))s ago" --yes',
+      command: 'ovnha restore copy.db --at "$(($(date +%s) - LATE))s ago" --accept source-ends-early --yes',
     },
     {
       name: "the old file that an earlier restore has kept",
