@@ -70,7 +70,7 @@ export function takeStatus(reader: BlockReader, index: number, text: string): bo
 /** A line that a later version may add. */
 const NEW_LINE = /^[> ]*[A-Z][\w ]*: /;
 
-/** Returns the following lines, up to one that starts anew: with a label, or with the name of the same host or file. */
+/** Returns the following lines, up to one that starts with a label, or with the name of the same host or file. */
 function restOf(reader: BlockReader, index: number, origin: string): string[] {
   const rest = following(reader, index);
   const end = rest.findIndex(
