@@ -21,7 +21,7 @@ type Slips<S extends AnySchema, Sel> = string extends keyof Sel
       [T in keyof Sel & string]: T extends TableName<S> ? OptionSlips<S, T, Sel[T]> : `${T} is not a table`;
     }[keyof Sel & string];
 
-/** As at run time, `signal` and `timeoutMs` mark a program's settings, whose other keys may be anything. */
+/** With `signal` or `timeoutMs`, the options may be a program's settings, whose other keys are checked only at run time. */
 type OptionSlips<S extends AnySchema, T extends TableName<S>, Options> = Options extends true | readonly unknown[]
   ? never
   : [keyof Options & ("where" | "signal" | "timeoutMs")] extends [never]

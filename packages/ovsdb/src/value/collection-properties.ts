@@ -8,9 +8,14 @@ type Read<Collection> = (collection: Collection, name: string) => unknown;
 
 export const readEntry: Read<ReadonlyMap<unknown, unknown>> = (map, name) => map.get(name);
 
+/** A row's set never changes, so a loop over its indexes needs only one copy. */
+const arrays = new WeakMap<ReadonlySet<unknown>, readonly unknown[]>();
+
 export const readElement: Read<ReadonlySet<unknown>> = (set, name) => {
   if (name === "length") return set.size;
-  return /^\d+$/.test(name) && Number(name) < set.size ? set.values().drop(Number(name)).next().value : undefined;
+  if (!/^\d+$/.test(name)) return undefined;
+  if (!arrays.has(set)) arrays.set(set, [...set]);
+  return arrays.get(set)?.[Number(name)];
 };
 
 /**
