@@ -54,7 +54,8 @@ function choose(
   const decided = decision && { clusterId: decision.clusterId, lastMs: decision.atMs, confirmedMs: decision.atMs };
   const remembered = rememberedId === undefined ? undefined : { clusterId: rememberedId };
   const clusters = combine([...evidence, ...[decided, remembered].filter((one) => one !== undefined)], nowMs);
-  const open = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters));
+  const undecided = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters));
+  const open = undecided.filter((cluster) => !undecided.some((other) => carriesOn(other, cluster)));
   const bootstraps = clusters.filter((cluster) =>
     open.some((original) => isWipeBootstrap(cluster, original, clusters, nowMs)),
   );
@@ -72,7 +73,9 @@ function choose(
 
   const candidates = open.filter((cluster) => {
     const others = open.filter((other) => other !== cluster);
-    const isIntruder = bootstraps.includes(cluster) || (staysRejected(cluster) && !isEstablished(cluster, nowMs));
+    const hasPredecessor = undecided.some((other) => carriesOn(cluster, other));
+    const isRejected = staysRejected(cluster) && !isEstablished(cluster, nowMs) && !hasPredecessor;
+    const isIntruder = bootstraps.includes(cluster) || isRejected;
     return !isIntruder || mayBeIntended(cluster, others);
   });
   const survivors = candidates.filter((cluster) => !candidates.some((other) => succeeds(other, cluster, nowMs)));
@@ -111,6 +114,18 @@ function isRuledOutBy(decision: OperatorDecision | undefined, cluster: Cluster, 
   }
   if (cluster.lastMs !== undefined) return cluster.lastMs <= atMs;
   return !isPresent(cluster) && !cluster.ancestors.includes(clusterId);
+}
+
+/**
+ * A cluster on the members carries an earlier one on if it has all its named rows. If the members have both, and both have the same
+ * rows, the other rules decide.
+ *
+ * For example, an operator repairs a wipe with `ovsdb-client restore`. That gives every row a new UUID, but loses none.
+ */
+function carriesOn(cluster: Cluster, earlier: Cluster): boolean {
+  if (!isPresent(cluster) || !cluster.contains.includes(earlier.clusterId) || earlier.hasLeader) return false;
+  if (isPresent(earlier) && earlier.contains.includes(cluster.clusterId)) return false;
+  return cluster.hasLeader === true || (cluster.lastMs ?? Number.NaN) > (earlier.lastMs ?? Number.NaN);
 }
 
 /**

@@ -22,6 +22,8 @@ export type ClusterEvidence = {
   readonly hasLeader?: boolean | undefined;
   /** Clients have stored no rows in it. */
   readonly isEmpty?: boolean | undefined;
+  /** The clusters of which it has every named row. The rows are compared only where the other facts leave a question. */
+  readonly contains?: readonly string[] | undefined;
   /** When ovnha last found it to be the site's, as a backup does that is verified beside the earlier ones. */
   readonly confirmedMs?: number | undefined;
   /** Its only confirmation is that it was backed up before any other cluster, so nothing was there to compare it with. */
@@ -56,6 +58,7 @@ export type Cluster = ClusterEvidence & {
   readonly members: readonly string[];
   readonly listed: readonly string[];
   readonly places: readonly string[];
+  readonly contains: readonly string[];
   readonly isEmpty: boolean;
 };
 
@@ -71,7 +74,7 @@ export function combine(evidence: readonly ClusterEvidence[], nowMs: number): Cl
   return [...new Set(evidence.map(({ clusterId }) => clusterId))].map((clusterId) => {
     const parts = evidence.filter((part) => part.clusterId === clusterId);
     const all = <Key extends keyof ClusterEvidence>(key: Key): ClusterEvidence[Key][] => parts.map((part) => part[key]);
-    const union = (key: "ancestors" | "members" | "listed" | "places"): string[] => [
+    const union = (key: "ancestors" | "members" | "listed" | "places" | "contains"): string[] => [
       ...new Set(all(key).flatMap((list) => list ?? [])),
     ];
     return {
@@ -84,6 +87,7 @@ export function combine(evidence: readonly ClusterEvidence[], nowMs: number): Cl
       members: union("members"),
       listed: union("listed"),
       places: union("places"),
+      contains: union("contains"),
       hasLeader: all("hasLeader").includes(true),
       isEmpty: all("isEmpty").includes(true),
       confirmedMs: timeOf(Math.max, all("confirmedMs")),
