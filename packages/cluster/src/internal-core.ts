@@ -12,6 +12,7 @@ export { ofLastProcess, recentLines } from "./observe/log-lines.ts";
 export { ownWords } from "./observe/quoted-text.ts";
 export { readServerAnswer, selectServer, serverQuestion } from "./observe/server-row.ts";
 export { roleOf } from "./observe/standalone.ts";
+export { clientRows, isClientTable } from "./identity/client-rows.ts";
 export { isLearnedTable } from "./observe/tables.ts";
 export { diskOf, serverRowOf, statusOf } from "./observe/types.ts";
 export { layoutOf } from "./quorum/layout.ts";

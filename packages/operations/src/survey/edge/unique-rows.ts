@@ -1,7 +1,6 @@
 /** Compares a Northbound cluster with the other side of a question: a backup, or a second cluster. */
+import { namesIn } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster/internal/core";
-import { countDataRows } from "@ovnha/dbfile/internal";
-import { isClientTable } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
 import { newestFirst, type Server } from "../server.ts";
 import { situationsOf } from "../situation.ts";
@@ -10,8 +9,6 @@ import { withMemberFile } from "./member-file.ts";
 import { placesOf } from "./places.ts";
 
 const EXAMPLES_MAX = 5;
-/** A database with more named rows than this is not compared. */
-const NAMES_MAX = 1_000_000;
 
 /**
  * Returns the rows that only one side has. The sides are the two clusters on the members, or else their only one and a backup:
@@ -48,18 +45,6 @@ export async function readUniqueRows(
   return second === undefined
     ? { uniqueRows: { backup: backup ?? "", inCluster: onlyInOne, inBackup: onlyInOther } }
     : { uniqueRowsByCluster: { [first[0]]: onlyInOne, [second[0]]: onlyInOther } };
-}
-
-async function namesIn(file: string, signal: AbortSignal | undefined): Promise<Set<string> | undefined> {
-  const names = new Set<string>();
-  const decoder = new TextDecoder();
-  const onRow = (table: string, _uuid: string, row: Uint8Array): void => {
-    if (names.size > NAMES_MAX || !isClientTable("nb", table)) return;
-    const { name } = JSON.parse(decoder.decode(row)) as { readonly name?: unknown };
-    if (typeof name === "string" && name !== "") names.add(`${table} ${name}`);
-  };
-  await countDataRows(file, { signal, includeUncommitted: true, untilBad: true, onRow });
-  return names.size > NAMES_MAX ? undefined : names;
 }
 
 function difference(names: ReadonlySet<string>, others: ReadonlySet<string>): RowSample {
