@@ -25,7 +25,14 @@ export { SiteCatalogue } from "./catalogue/site-catalogue.ts";
 export { addressesIn, type BackupStore, listedStore, readStores } from "./catalogue/store.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";
 export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";
-export { compareIdentity, parseRemembered, type RememberedFile } from "./directories/identity.ts";
+export {
+  compareIdentity,
+  type FileIdentity,
+  formatRemembered,
+  parseRemembered,
+  type Remembered,
+  type RememberedFile,
+} from "./directories/identity.ts";
 export { bytesToStartFile } from "./follow/edge/space.ts";
 export { Host } from "./host/edge/host.ts";
 export type { HostFile } from "./host/host-file.ts";
@@ -47,7 +54,14 @@ export { createRebuiltFiles, rebuiltComment } from "./rebuild/edge/rebuilt-files
 export { firstIndex } from "./rebuild/first-index.ts";
 export { readRemoteCatalogue, type RemoteCatalogue } from "./remote/edge/catalogue.ts";
 export { downloadBackups } from "./remote/edge/download.ts";
-export { type ClusterNote, noteAcceptance, readClusterNotes, writeClusterNotes } from "./store/edge/cluster-notes.ts";
+export {
+  type AcceptanceNote,
+  type ClusterNote,
+  noteAcceptance,
+  readAcceptance,
+  readClusterNotes,
+  writeClusterNotes,
+} from "./store/edge/cluster-notes.ts";
 export { digestFile } from "./store/edge/digest.ts";
 export { fromDbFile } from "./store/edge/file-error.ts";
 export { ioError } from "./store/edge/io-error.ts";

@@ -180,6 +180,13 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("./change/recover.ts"),
   },
   {
+    name: "accept",
+    task: TASK.repair,
+    work: "querying the members",
+    summary: "declare that a cluster has the right data",
+    load: () => import("./change/accept-cluster.ts"),
+  },
+  {
     name: "runbook",
     task: TASK.repair,
     work: "querying the members",

@@ -5,6 +5,8 @@
  */
 export { convertSchemas } from "./convert/edge/convert.ts";
 export { type ConversionOptions, type ConversionPlan, planConversion } from "./convert/edge/plan.ts";
+export type { AcceptancePlan } from "./examine/acceptance-plan.ts";
+export { type AcceptOptions, type AcceptResult, acceptCluster } from "./examine/edge/accept-cluster.ts";
 export { type AdvisedExamination, adviseNextStep, type AdviseOptions } from "./examine/edge/advise.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
 export { examine, Examiner } from "./examine/edge/examine.ts";

@@ -6,6 +6,7 @@ const HISTORY = { has: "databases" };
 const EVIDENCE = { expected: "object", history: HISTORY } as const;
 
 type GuardedCall =
+  | "acceptCluster"
   | "execute"
   | "drill"
   | "convertSchemas"
@@ -29,6 +30,7 @@ type GuardedCall =
 const RULES: Readonly<Record<GuardedCall, SafetyRules>> = {
   // The value of `undo` is a boolean or "lose writes".
   execute: { writes: true, options: { ...EVIDENCE, confirm: "function", freshBackup: "function", undo: "any" } },
+  acceptCluster: { writes: true, options: { clusters: "array", databases: "array", confirm: "function" } },
   drill: { writes: true, options: EVIDENCE },
   convertSchemas: { writes: true },
   protect: { writes: true },

@@ -29,7 +29,11 @@ describe.skipIf(realOvs() === "skip")("a continuous backup in a new directory", 
     await using backup = startFollowing(cluster.remote, { bucket });
     await backup.problem("REFUSED");
     expect(await listStreams(backup.into)).toEqual([]);
-    await noteAcceptance(backup.into, [(await cluster.rows())[0]?.cid ?? ""]);
+    await noteAcceptance(backup.into, {
+      database: "OVN_Northbound",
+      clusterId: (await cluster.rows())[0]?.cid,
+      acceptedMs: Date.now(),
+    });
     await untilLabel(backup.into, "verified", "accepted");
   });
 

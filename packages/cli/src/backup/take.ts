@@ -190,6 +190,6 @@ function printTaken(
   if (backups.some(({ manifest }) => manifest.doubt !== undefined && manifest.identity !== "unknown"))
     terminal.err(
       `To get the earlier data back:\n  ${completeCommand("ovnha recover", flags)}\n` +
-        `If you reinstalled OVN on purpose, accept the new cluster:\n  ${completeCommand("ovnha doctor --accept content-lost", flags)}\n`,
+        `If you reinstalled OVN on purpose, accept the new cluster:\n  ${completeCommand("ovnha accept", flags)}\n`,
     );
 }

@@ -53,7 +53,7 @@ const COMPARISONS = {
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command).option("--history <file>", "load and save observations between runs in this file");
-  addRiskOption(command, "confirm an intended rebuild or deletion", ["content-lost"])
+  addRiskOption(command, "content-lost: first accept the data, as ovnha accept does", ["content-lost"])
     .option("--samples <n>", "samples to take, one per second", integer(1, 1000), 3)
     .option("--probe", "also make a test write to the key ovnha-probe")
     .option("--content", "also check that all members have the same data")
@@ -169,7 +169,7 @@ async function accept(site: Site, { db, json }: Flags, terminal: Terminal): Prom
   if (failures.length === 0 && json !== true)
     printNote(
       terminal,
-      "accepted the running databases as the site's own. Earlier backups can still be restored by name.",
+      "accepted the members' databases as the site's own. Earlier backups can still be restored by name.",
     );
 }
 

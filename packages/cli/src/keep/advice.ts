@@ -48,7 +48,7 @@ function nextSteps(decision: KeeperDecision, name: string, context: AdviceContex
 /** Returns whether advice replaces a plain recovery, because its command restores data or accepts a loss. */
 function settlesData({ command, needs }: Advice): boolean {
   if (command === undefined || needs === "no-backup") return false;
-  return command.name === "recover" || command.name === "restore" || command.args.includes("--accept");
+  return ["recover", "restore", "accept"].includes(command.name) || command.args.includes("--accept");
 }
 
 /** Replaces the procedure for an operator without a backup, which is too long for an alert. */

@@ -4,7 +4,7 @@ import { adviceOf, commandLine, commandOfWords, renderAdvice, type WithRemedy } 
 import type { SiteFlags } from "../site/options.ts";
 import { siteArguments } from "../site/site.ts";
 
-const TAKE_ADDRESSES = ["doctor", "status", "watch", "metrics", "recover", "runbook", "backup take"];
+const TAKE_ADDRESSES = ["doctor", "status", "watch", "metrics", "recover", "accept", "runbook", "backup take"];
 const TAKE_SITE_FILE = [
   ...["protect", "restart", "gate", "drill", "timer", "convert", "join", "leave", "kick", "replace", "keep"],
   ...["undelete", "backup rotate", "backup rehearse", "backup check-dirs"],

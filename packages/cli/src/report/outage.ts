@@ -36,9 +36,9 @@ export function shortenForRecovery(verdict: Verdict, tasks: readonly PlanFinding
   };
   const shorten = (finding: Finding, isStopped: boolean): Finding => {
     const kept = adviceOf(finding).filter((part) => isNeeded(finding, part));
-    const offer = kept.findIndex(({ command }) => command?.args.includes("--accept"));
+    const offer = kept.findIndex(({ command }) => command?.name === "accept" || command?.args.includes("--accept"));
     if (offer < 0) return withRemedyOf(finding, kept);
-    // Without a running server, there is no new cluster to accept. The sentences after the offer belong to it.
+    // If all servers are down, the recovery makes the offer if there is a cluster. The sentences after the offer belong to it.
     return withRemedyOf(finding, isStopped ? kept.slice(0, offer) : [SEE_RECOVERY, ...kept]);
   };
   const risks = verdict.databases

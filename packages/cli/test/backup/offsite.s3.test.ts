@@ -140,7 +140,7 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     expect(await exits(0, "recover --dry-run")).toContain("data lost");
     await loseEverything();
     await bootstrap();
-    expect(await exits(1, `backup take --into ${backups}`)).toMatch(/--accept content-lost.*another site uses/s);
+    expect(await exits(1, `backup take --into ${backups}`)).toMatch(/ovnha accept.*another site uses/s);
     expect(await exits(0, `backup list ${bucket.address}`)).toContain("MAY BE EMPTY");
     expect(await exits(2, "status")).toContain("does not continue the data in s3://");
 

@@ -31,7 +31,7 @@ function commandsIn(decision: KeeperDecision): string[] {
 }
 
 it.each<[Advice["command"], string]>([
-  [ovnha("doctor", "--accept", "content-lost"), "doctor --accept content-lost"],
+  [ovnha("accept"), "accept"],
   [ovnha("recover", "--accept", "second-cluster"), "recover --accept second-cluster"],
   [ovnha("restore", "FILE"), "restore FILE"],
   [ovnha("doctor"), "recover"],
@@ -42,9 +42,6 @@ it.each<[Advice["command"], string]>([
 });
 
 it.each(["not-reinstalled", "same-installation"])("%s does not advise restoring the earlier installation", (code) => {
-  const text = "To keep the new cluster, run `ovnha doctor --accept content-lost`";
-  expect(commandsIn({ state: "needs-person", code, text, nextCommand: "recover" })).toEqual([
-    "doctor --accept content-lost",
-    "doctor",
-  ]);
+  const text = "To keep the new cluster, run `ovnha accept`";
+  expect(commandsIn({ state: "needs-person", code, text, nextCommand: "recover" })).toEqual(["accept", "doctor"]);
 });

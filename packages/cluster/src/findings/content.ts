@@ -20,7 +20,7 @@ import type { Evidence } from "./types.ts";
 const CONFIRM: Sentences = [
   {
     text: "If the change was intended, confirm it with {command}.",
-    command: ovnha("doctor", "--accept", "content-lost"),
+    command: ovnha("accept"),
   },
   { text: "Also update expected.clusterIds if the site file sets it.", needs: "site-file" },
 ];
@@ -110,7 +110,7 @@ const AFTER_CUT = advice("inspect", [
   { text: "To return to a backup and discard all later writes, run {command}.", command: ovnha("restore") },
   {
     text: "To keep the current data instead, recreate the lost rows and run {command}.",
-    command: ovnha("doctor", "--accept", "content-lost"),
+    command: ovnha("accept"),
   },
 ]);
 

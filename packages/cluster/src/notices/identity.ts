@@ -18,7 +18,7 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
       { text: "To get the earlier data back, run {command}.", command: ovnha("recover") },
       {
         text: "If you reinstalled OVN on purpose, run {command}.",
-        command: ovnha("doctor", "--accept", "content-lost"),
+        command: ovnha("accept"),
       },
       {
         text: "If the backups are another site's, first give this site its own bucket prefix in the site file.",
@@ -39,7 +39,7 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
       "The off-site copy cannot be read, or has other data that may be from an earlier installation or another site. On a machine without the bucket's keys, the severity is info.",
     ...advised([
       "Check that the cluster has your switches and ports.",
-      { text: "If it does, run {command}.", command: ovnha("doctor", "--accept", "content-lost") },
+      { text: "If it does, run {command}.", command: ovnha("accept") },
       { text: "Otherwise run {command}.", command: ovnha("recover") },
     ]),
     command: ["ovnha", "recover", "--dry-run"],

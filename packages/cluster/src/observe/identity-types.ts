@@ -16,7 +16,7 @@ export type IdentityRecords = {
     /** Where the keeper looks for backups. */
     readonly backups?: { readonly host: string; readonly directory: string } | undefined;
   };
-  /** Written by `ovnha doctor --accept content-lost`. */
+  /** Written by `ovnha accept`. */
   readonly accepted?: {
     readonly version: 1;
     readonly clusterId: string;
@@ -24,10 +24,14 @@ export type IdentityRecords = {
     readonly acceptedMs: number;
     /** The clusters that counted as the site's own until then. */
     readonly replaces: readonly string[];
+    /** The other clusters, on the members or in the backups, whose loss the operator was shown and has agreed to. */
+    readonly discards?: readonly string[] | undefined;
     /** The size and the last commit that were accepted. Any loss beyond them is reported again. */
     readonly content?:
       | { readonly cells: number; readonly networkRows?: number | undefined; readonly atMs: number }
       | undefined;
     readonly committed?: { readonly index: number; readonly term: number; readonly atMs: number } | undefined;
   };
+  /** Takes the place of `accepted` for a standalone database, which has no cluster ID. */
+  readonly acceptedStandalone?: { readonly version: 1; readonly model: "standalone"; readonly acceptedMs: number };
 };

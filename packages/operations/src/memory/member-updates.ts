@@ -1,28 +1,22 @@
 /** Decides which identity records are written to the members. `survey/recorded-evidence.ts` interprets them. */
-import type {
-  DatabaseObservation,
-  History,
-  IdentityRecords,
-  KnownCluster,
-  MemberObservation,
-  Observation,
-} from "@ovnha/cluster/core";
-import { diskOf, EMPTY_DATABASE, serverRowOf } from "@ovnha/cluster/internal/core";
+import type { DatabaseObservation, KnownCluster } from "@ovnha/cluster/core";
+import { diskOf } from "@ovnha/cluster/internal/core";
 import {
   type Acceptance,
   acceptanceOf,
   clusterIdOf,
   presentClusters,
   type SiteRecord,
+  type StandaloneAcceptance,
 } from "../survey/identity-records.ts";
 import { raftMembersOf } from "../survey/raft-members.ts";
 
 export interface MemberUpdate {
   readonly member: string;
   readonly database: string;
-  readonly kind: keyof IdentityRecords;
+  readonly kind: "site" | "accepted";
   /** Undefined removes the record. */
-  readonly record: SiteRecord | Acceptance | undefined;
+  readonly record: SiteRecord | Acceptance | StandaloneAcceptance | undefined;
 }
 
 const REPLACED_MAX = 20;
@@ -51,16 +45,18 @@ export function siteRecordUpdates(
   });
 }
 
-/** Returns the record by which an operator accepts the `running` cluster in place of the `saved` one. */
+/** Returns the record by which an operator accepts the `running` cluster in place of the `saved` one, and gives up `discards`. */
 export function newAcceptance(
   seen: DatabaseObservation,
   running: KnownCluster & { readonly clusterId: string },
   saved: KnownCluster | undefined,
   nowMs: number,
+  discards: readonly string[] = [],
 ): Acceptance {
   const { clusterId, content, committed } = running;
   const previous = acceptanceOf(seen);
   const former = [
+    ...presentClusters(seen),
     ...seen.members.map((member) => diskOf(member)?.identity?.site?.clusterId),
     saved?.clusterId,
     previous?.clusterId,
@@ -68,22 +64,13 @@ export function newAcceptance(
   ];
   const replaces = [...new Set(former)].flatMap((id) => (id === undefined || id === clusterId ? [] : [id]));
   const acceptedMs = Math.max(nowMs, (previous?.acceptedMs ?? 0) + 1);
-  return { version: 1, clusterId, acceptedMs, replaces: replaces.slice(0, REPLACED_MAX), content, committed };
-}
-
-/**
- * Returns a history with each cluster that has a leader, if no member can have another one. Such a cluster can be accepted although
- * a member is down or wiped, which matters because `recover` does not repair that member until the operator has answered.
- */
-export function uncontestedClusters({ databases }: Observation): History {
-  const known = databases.flatMap((seen) => {
-    const members = raftMembersOf(seen);
-    const clusterId = members.map(serverRowOf).find((row) => row?.leader === true && row.connected)?.cid;
-    const hasNoOther = (member: MemberObservation): boolean =>
-      clusterIdOf(member) === clusterId || (diskOf(member) !== undefined && diskOf(member)?.file === undefined);
-    return clusterId !== undefined && members.every(hasNoOther)
-      ? [[seen.database, { ...EMPTY_DATABASE, clusterId }]]
-      : [];
-  });
-  return { version: 1, databases: Object.fromEntries(known) };
+  return {
+    version: 1,
+    clusterId,
+    acceptedMs,
+    replaces: replaces.slice(0, REPLACED_MAX),
+    discards: discards.slice(0, REPLACED_MAX),
+    content,
+    committed,
+  };
 }

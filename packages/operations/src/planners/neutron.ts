@@ -43,7 +43,7 @@ export function withoutBackup(key: DatabaseKey, isRunning: boolean): Advice[] {
   const refill = refillAdvice(`${syncSteps("neutron-ovn-db-sync-util")} (${shared})`);
   const keep = {
     text: "To keep the refilled databases, run {command}",
-    command: ovnha("doctor", "--accept", "content-lost"),
+    command: ovnha("accept"),
   };
   return partsOf([refill, isRunning ? [] : START_EMPTY, keep]).map((part) => ({ ...part, needs: "no-backup" }));
 }

@@ -3,6 +3,7 @@ import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { isAbandonedRestore } from "./commit-point.ts";
+import type { Acceptance } from "./identity-records.ts";
 import type { Lineage } from "./lineage.ts";
 import type { Server } from "./server.ts";
 import type { ClusterBackups, Evidence } from "./survey.ts";
@@ -12,6 +13,7 @@ type Database = {
   readonly options: Evidence;
   readonly lineage: Lineage;
   readonly abandoned: readonly PlanRecord[];
+  readonly acceptance?: Acceptance | undefined;
 };
 
 /** How long a plan's record stands for the operator's consent, in ms. */
@@ -132,6 +134,7 @@ export function hasRecordedConsent(
   servers: readonly Server[],
   nowMs: number,
 ): boolean {
+  if (isDiscardedByAcceptance(database, source, id, servers)) return true;
   const { key, options, abandoned } = database;
   const records = options.hosts?.records ?? [];
   const unfinished = unfinishedRecords(records).filter((record) => !isAbandonedRestore(record, abandoned));
@@ -158,6 +161,22 @@ export function hasRecordedConsent(
     if (isBack || wasBackedUp || wasWrittenSince(record, servers)) return false;
     return isCommitted || Math.abs(nowMs - atMs) < CONSENT_MS;
   });
+}
+
+/**
+ * An acceptance names the clusters whose loss the operator has agreed to. That consent holds only for a plan that continues with
+ * the accepted cluster, and covers ten more minutes of writes, because clients keep writing until `recover` stops the cluster.
+ *
+ * For example, an operator accepts one side of a split brain, and runs `recover` only the next day. Nobody has agreed to lose what
+ * clients wrote to the other side overnight, so `recover` asks again.
+ */
+function isDiscardedByAcceptance(database: Database, source: string, id: string, servers: readonly Server[]): boolean {
+  const { clusterId = "", acceptedMs = 0, discards = [] } = database.acceptance ?? {};
+  if (!discards.includes(id) || !database.lineage.upTo(source).includes(clusterId)) return false;
+  // A compacted file has no write with a time, but is at least as recent as its last one.
+  const fileMs = lastWriteOn(servers) ?? servers[0]?.file?.modifiedMs;
+  const usedMs = servers.length === 0 ? backupsOf(database, id)?.lastMs : fileMs;
+  return usedMs !== undefined && usedMs <= acceptedMs + CLOCK_MARGIN_MS;
 }
 
 /**

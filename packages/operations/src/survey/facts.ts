@@ -1,7 +1,7 @@
 /** What a survey finds on the hosts of the members, and in the files from which a cluster can be made. */
 import { DATABASE_KEYS, type DatabaseKey, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import type { PlanRecord } from "../plan/record.ts";
-import type { HostFile } from "@ovnha/backup/internal";
+import type { HostFile, RememberedFile } from "@ovnha/backup/internal";
 import type { ConfiguredServer, ServerFacts } from "../plan/server.ts";
 import type { ServerSettings } from "../plan/server-settings.ts";
 
@@ -58,6 +58,8 @@ export interface MemberDatabaseFacts {
         readonly name: string;
       }
     | undefined;
+  /** What the disk guard has saved about the file. */
+  readonly guarded?: RememberedFile | undefined;
   /** Why files in the folder must not be changed, and what to do. */
   readonly unsafe?: { readonly reason: string; readonly remedy: string } | undefined;
   readonly freeBytes: number | undefined;

@@ -10,6 +10,7 @@ import { diskOf, serverRowOf, statusOf } from "@ovnha/cluster/internal/core";
 
 export type SiteRecord = NonNullable<IdentityRecords["site"]>;
 export type Acceptance = NonNullable<IdentityRecords["accepted"]>;
+export type StandaloneAcceptance = NonNullable<IdentityRecords["acceptedStandalone"]>;
 
 /** Returns the cluster of a member's server, or else that of its file. */
 export function clusterIdOf(seen: MemberObservation): string | undefined {
@@ -32,6 +33,23 @@ export function acceptanceOf({ members }: DatabaseObservation): Acceptance | und
   return all.sort((a, b) => b.acceptedMs - a.acceptedMs)[0];
 }
 
+/** Returns whether a member's server, or else its file, is a standalone database. */
+export function isStandalone(seen: MemberObservation): boolean {
+  return (serverRowOf(seen)?.model ?? diskOf(seen)?.file?.format) === "standalone";
+}
+
+/** Returns when an operator accepted the standalone database, for as long as the members have one and no cluster. */
+export function standaloneAcceptedMs(seen: DatabaseObservation): number | undefined {
+  const times = seen.members.flatMap((member) => diskOf(member)?.identity?.acceptedStandalone?.acceptedMs ?? []);
+  const isInForce = times.length > 0 && seen.members.some(isStandalone) && presentClusters(seen).length === 0;
+  return isInForce ? Math.max(...times) : undefined;
+}
+
+/** Returns whether an operator has accepted a standalone database since a known cluster last worked. */
+export function isReplacedByStandalone(known: KnownCluster, seen: DatabaseObservation): boolean {
+  return (standaloneAcceptedMs(seen) ?? 0) > (workedAtMs(known) ?? 0);
+}
+
 /** Returns the clusters that an operator has accepted on any machine, unless a keeper has seen another one replace them since. */
 export function acceptedClusters({ databases }: Observation): string[] {
   return databases.flatMap((seen) => {
@@ -48,6 +66,7 @@ export function siteRecordOf(seen: DatabaseObservation): SiteRecord | undefined 
     .flatMap((member) => diskOf(member)?.identity?.site ?? [])
     .filter(({ clusterId, others }) => present.every((id) => id === clusterId || others.includes(id)))
     .filter((record) => acceptance === undefined || !isWithdrawn(record, acceptance, present))
+    .filter((record) => !isReplacedByStandalone(record, seen))
     .sort((a, b) => (workedAtMs(b) ?? 0) - (workedAtMs(a) ?? 0))[0];
 }
 
@@ -57,9 +76,10 @@ export function workedAtMs({ content, committed }: KnownCluster): number | undef
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-/** Returns whether an operator has accepted a running cluster against this record, or after it. */
+/** Returns whether an operator has accepted a cluster on the members against this record, or after it. */
 function isWithdrawn(record: SiteRecord, acceptance: Acceptance, present: readonly string[]): boolean {
-  const { clusterId, acceptedMs, replaces } = acceptance;
-  if (!present.includes(clusterId) || present.includes(record.clusterId)) return false;
+  const { clusterId, acceptedMs, replaces, discards = [] } = acceptance;
+  if (!present.includes(clusterId)) return false;
+  if (present.includes(record.clusterId)) return discards.includes(record.clusterId);
   return replaces.includes(record.clusterId) || acceptedMs > (workedAtMs(record) ?? 0);
 }

@@ -11,6 +11,7 @@ import type { PlanRecord } from "../plan/record.ts";
 import { clustersOf } from "./clusters.ts";
 import { type Copy, copyOf, hasLeader, hasRecordedConsent, sizeOfData } from "./copies.ts";
 import { fileEvidence, savedFiles } from "./file-evidence.ts";
+import type { Acceptance } from "./identity-records.ts";
 import type { Lineage } from "./lineage.ts";
 import { unpermittedCopies } from "./permission.ts";
 import { recordedEvidence } from "./recorded-evidence.ts";
@@ -42,6 +43,7 @@ export interface SurveyedDatabase {
   readonly lineage: Lineage;
   readonly options: Evidence;
   readonly abandoned: readonly PlanRecord[];
+  readonly acceptance?: Acceptance | undefined;
 }
 
 /** Returns each database with its identity. Northbound must be first. */

@@ -10,7 +10,13 @@ import {
 } from "@ovnha/cluster/internal/core";
 import { type ClusterEvidence, chooseSiteData } from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
-import { acceptanceOf, clusterIdOf, presentClusters, siteRecordOf } from "./identity-records.ts";
+import {
+  acceptanceOf,
+  clusterIdOf,
+  isReplacedByStandalone,
+  presentClusters,
+  siteRecordOf,
+} from "./identity-records.ts";
 import { Lineage } from "./lineage.ts";
 import { type Records, recordedEvidence } from "./recorded-evidence.ts";
 
@@ -33,6 +39,10 @@ export function withSharedIdentity(
     const seen = observation.databases.find(({ database }) => database === DATABASE_NAMES[key]);
     if (seen === undefined) continue;
     const saved = databases[seen.database] ?? EMPTY_DATABASE;
+    if (isReplacedByStandalone(saved, seen)) {
+      if (saved.clusterId !== undefined) databases[seen.database] = EMPTY_DATABASE;
+      continue;
+    }
     const recorded = recordedCluster(key, seen, { saved, plans, abandoned, accepted }, observation.endedMs);
     const known = afterAcceptance(recorded, seen);
     if (known === saved) continue;

@@ -29,7 +29,7 @@ import {
   type Server,
   serverOf,
 } from "./server.ts";
-import { acceptedClusters, type SiteRecord, siteRecordOf } from "./identity-records.ts";
+import { type Acceptance, acceptanceOf, acceptedClusters, type SiteRecord, siteRecordOf } from "./identity-records.ts";
 import type { Evidence } from "./survey.ts";
 
 export interface Situation extends Identity {
@@ -45,6 +45,8 @@ export interface Situation extends Identity {
   readonly prepared: readonly SourceFacts[];
   /** What a keeper has recorded on members that lack the cluster that it knows. */
   readonly siteRecord: SiteRecord | undefined;
+  /** The newest acceptance on the members. */
+  readonly acceptance?: Acceptance | undefined;
   /** The leader, if it has a quorum. */
   readonly leader: Server | undefined;
   /** The valid list of members: that of the leader, or else that of the newest log. */
@@ -67,7 +69,17 @@ export function situationsOf(site: Site, observation: Observation, evidence: Evi
     if (seen === undefined) return [];
     const past = options.history?.databases[seen.database];
     const lineage = new Lineage(options.hosts?.records, key, past?.ancestors === undefined ? siteRecordOf(seen) : past);
-    return [{ key, seen, servers: serversOf(site, key, seen, options), lineage, options, abandoned }];
+    return [
+      {
+        key,
+        seen,
+        servers: serversOf(site, key, seen, options),
+        lineage,
+        options,
+        abandoned,
+        acceptance: acceptanceOf(seen),
+      },
+    ];
   });
   const situations = identify(databases, observation.endedMs).flatMap(
     (database) => situationOf(marked, database, prepared) ?? [],

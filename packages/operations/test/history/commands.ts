@@ -41,7 +41,7 @@ export class Machine {
     this.#observed = learnClusters(this.#observed, observation, this.#history);
   }
 
-  /** Does what `ovnha doctor --accept content-lost` does. Returns false unless each database has one cluster on all members. */
+  /** Does what `ovnha accept` does. Returns false unless each database has one cluster on all members. */
   acceptClusters(): boolean {
     const world = this.#world;
     if (!DATABASE_KEYS.every((key) => world.quorums(key)[0]?.members.length === world.members.length)) return false;

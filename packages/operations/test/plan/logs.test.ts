@@ -96,7 +96,7 @@ describe("a cluster that is another one than before", () => {
     const { verdict } = track(history, later);
     const [finding] = verdict.databases[0]?.findings ?? [];
     expect(finding).toMatchObject({ code: "content-lost", severity: "critical", isConfirmed: true });
-    expect(finding?.remedy.text).toContain("--accept content-lost");
+    expect(finding?.remedy.text).toContain("ovnha accept");
     expect(verdict.databases[0]?.findings).toHaveLength(1);
     const plan = recoveryOf(later, { history });
     expect(plan.steps.some(({ isDestructive }) => isDestructive)).toBe(false);

@@ -94,7 +94,7 @@ test("a refilled cluster is compared with the backup, and can be kept", () => {
   const facts = { ...rivals(978), history: remembers(CLUSTER), uniqueRows };
   const [question] = plan(surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), facts)).blockers;
   expect(question?.text).toMatch(/79 \(Logical_Switch_Port new, …\).* 1 \(Logical_Switch handmade\)/);
-  expect(question?.remedy).toMatch(/refilled.*--accept content-lost.*undelete .*--from \/backup\/nb.db.*ovnha restore/);
+  expect(question?.remedy).toMatch(/refilled.*ovnha accept.*undelete .*--from \/backup\/nb.db.*ovnha restore/);
 });
 
 test("a working cluster that could not be compared with the bucket has a warning", () => {

@@ -2,7 +2,7 @@
 import type { History, IdentityRecords, KnownCluster, Observation } from "@ovnha/cluster/core";
 import { EMPTY_DATABASE } from "@ovnha/cluster/internal/core";
 import { describe, expect, test } from "vitest";
-import { newAcceptance, siteRecordUpdates, uncontestedClusters } from "../../src/memory/member-updates.ts";
+import { newAcceptance, siteRecordUpdates } from "../../src/memory/member-updates.ts";
 import type { Acceptance, SiteRecord } from "../../src/survey/identity-records.ts";
 import { withSharedIdentity } from "../../src/survey/shared-identity.ts";
 import { aside, NEXT, plan, record, remembers, rivals, surveyOf } from "../recovery/surveys.ts";
@@ -104,7 +104,7 @@ describe("recover", () => {
   test("offers no flag that discards a manually restored cluster in favour of files from before a rebuild", () => {
     const evidence = { history: remembers(NEXT), setAside: aside("old", {}), hosts: { records: [record("done")] } };
     const { blockers } = plan(surveyOf(replaced, { ...rivals(900, { began: "with rows" }), ...evidence }));
-    expect(blockers[0]?.remedy).toContain("ovnha doctor --accept content-lost");
+    expect(blockers[0]?.remedy).toContain("ovnha accept");
     expect(blockers.flatMap(({ flags = [] }) => flags)).toEqual([]);
   });
 });
@@ -119,13 +119,6 @@ test("a machine or keeper that has followed a restore also follows its undo", ()
     CLUSTER,
     CLUSTER,
   ]);
-});
-
-test("a cluster can be accepted while a member is wiped or down, but not while one may have another cluster", () => {
-  const accepted = (state: State) => uncontestedClusters(observed(state)).databases[NB]?.clusterId;
-  expect([new State().with("wiped", 3), new State().with("dead", 3)].map(accepted)).toEqual([CLUSTER, CLUSTER]);
-  const contested = [new State().with("unreachable", 3), new State().cluster(OTHER, [3]).with("dead", 3)];
-  expect([...contested, new State().with("wiped", 2, 3)].map(accepted)).toEqual([undefined, undefined, undefined]);
 });
 
 test("a restore is followed even if its record lacks the known cluster, unless it is older than that cluster", () => {

@@ -54,7 +54,7 @@ export const NEW_CLUSTER: Readonly<Record<string, Trial>> = {
 async function mustProtectAgain(lab: KubernetesLab): Promise<void> {
   const record = await lab.kubectl("get", "configmap/ovnha-disk-guard-record", "--ignore-not-found");
   assert.equal(record, "", "the disk guard's record has outlived ovn-central");
-  await lab.operator.ovnha(["doctor", "--accept", "content-lost", "--namespace", NAMESPACE]);
+  await lab.operator.ovnha(["accept", "--yes", "--namespace", NAMESPACE]);
   await upgradeAsInGuide(lab);
   await lab.until("the new installation to be protected", async () => (await lab.operator.ovnha(CHECK)).code === 0);
   await temporaryPodsRemoved(lab);

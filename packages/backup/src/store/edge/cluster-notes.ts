@@ -16,8 +16,16 @@ export type ClusterNote = {
   readonly isAccepted?: true | undefined;
 };
 
+/** An operator's latest acceptance for one database. A standalone database has no cluster ID. The time is in ms since 1970. */
+export type AcceptanceNote = {
+  readonly database: string;
+  readonly clusterId?: string | undefined;
+  readonly acceptedMs: number;
+};
+
 const FILE = ".clusters.json";
 const FORMAT = "ovnha-clusters";
+const ACCEPTANCE_FORMAT = "ovnha-acceptance";
 
 const notesSchema = z.object({
   format: z.literal(FORMAT),
@@ -30,6 +38,14 @@ const notesSchema = z.object({
       isAccepted: z.literal(true).optional(),
     }),
   ),
+});
+
+const acceptanceSchema = z.object({
+  format: z.literal(ACCEPTANCE_FORMAT),
+  formatVersion: z.literal(1),
+  database: z.string(),
+  clusterId: z.string().optional(),
+  acceptedMs: z.number(),
 });
 
 /** Returns the notes in a backup directory. A missing or invalid file has none. */
@@ -55,9 +71,28 @@ export async function writeClusterNotes(directory: string, observed: readonly Cl
   await storeText(join(directory, FILE), `${JSON.stringify({ format: FORMAT, formatVersion: 1, clusters })}\n`);
 }
 
-/** Notes that an operator has accepted these clusters, for backups that cannot read the members' records. */
-export async function noteAcceptance(directory: string, clusterIds: readonly string[]): Promise<void> {
-  const others = (await readClusterNotes(directory)).filter(({ clusterId }) => !clusterIds.includes(clusterId));
-  const accepted = clusterIds.map((clusterId): ClusterNote => ({ clusterId, isUnaccepted: false, isAccepted: true }));
-  await writeClusterNotes(directory, [...others, ...accepted]);
+/** Notes an operator's acceptance, for backups that cannot read the members' records. */
+export async function noteAcceptance(directory: string, acceptance: AcceptanceNote): Promise<void> {
+  const { database, clusterId } = acceptance;
+  const text = JSON.stringify({ format: ACCEPTANCE_FORMAT, formatVersion: 1, ...acceptance });
+  await storeText(acceptancePath(directory, database), `${text}\n`);
+  if (clusterId === undefined) return;
+  const others = (await readClusterNotes(directory)).filter((note) => note.clusterId !== clusterId);
+  await writeClusterNotes(directory, [...others, { clusterId, isUnaccepted: false, isAccepted: true }]);
+}
+
+/** Returns the latest acceptance that was noted for a database. A missing or invalid file has none. */
+export async function readAcceptance(directory: string, database: string): Promise<AcceptanceNote | undefined> {
+  try {
+    const text = await readSmallFile(acceptancePath(directory, database));
+    const { clusterId, acceptedMs } = acceptanceSchema.parse(JSON.parse(text));
+    return { database, clusterId, acceptedMs };
+  } catch {
+    return undefined;
+  }
+}
+
+/** It has its own file, because the keeper replaces the notes in every round. */
+function acceptancePath(directory: string, database: string): string {
+  return join(directory, `.accepted.${database}.json`);
 }

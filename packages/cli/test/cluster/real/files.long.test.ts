@@ -165,7 +165,7 @@ describe("files and identities", { timeout: 180_000 }, () => {
     expect(await lab.ovnha("status")).toMatchObject({ code: 2, out: expect.stringContaining("content-lost") });
     expect((await lab.ovnha("gate")).code).toBe(2);
     expect((await lab.ovnha("metrics")).out).toMatch(/^ovn_cluster_finding\{.*content-lost.*critical.*\} 1$/m);
-    expect((await lab.found("content-lost"))?.remedy.text).toContain("doctor --accept content-lost");
+    expect((await lab.found("content-lost"))?.remedy.text).toContain("ovnha accept");
     await lab.accept();
     await lab.healthy();
   });

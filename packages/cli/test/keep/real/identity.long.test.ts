@@ -132,9 +132,9 @@ describe.skipIf(realOvs() === "skip")("machines agree through the members", { ti
     await untilState(keeper, "needs-person");
 
     const advice = await run(lab, "laptop", "recover --yes", 1);
-    expect(advice).toContain("ovnha doctor --accept content-lost");
+    expect(advice).toContain("ovnha accept");
     expect(advice).not.toMatch(/expected\.clusterIds|recover [^`]*--accept second-cluster/);
-    await run(lab, "laptop", "doctor --accept content-lost", 0);
+    await run(lab, "laptop", "accept --yes", 0);
     await untilState(keeper, "idle");
     for (const machine of ["colleague", "new"]) await run(lab, machine, "status", 0);
 

@@ -32,11 +32,13 @@ const acceptedSchema = z.object({
   ...common,
   acceptedMs: count,
   replaces: z.array(clusterId),
+  discards: z.array(z.string()).optional(),
   committed: z.object({ index: count, term: count, atMs: count }).optional(),
 });
+const standaloneSchema = z.object({ version: z.literal(1), model: z.literal("standalone"), acceptedMs: count });
 
 /** Returns the path of a record. Its name begins with a dot, because start scripts change the mode of all other entries. */
-export function identityRecordPath(databaseFile: string, kind: keyof IdentityRecords): string {
+export function identityRecordPath(databaseFile: string, kind: "site" | "accepted"): string {
   return `${folderOf(databaseFile)}/.ovnha-${kind}.${baseName(databaseFile)}.json`;
 }
 
@@ -47,8 +49,9 @@ export function parseIdentityRecords(
 ): IdentityRecords | undefined {
   const site = parse(siteText, siteSchema);
   const accepted = parse(acceptedText, acceptedSchema);
-  if (site === undefined && accepted === undefined) return undefined;
-  return { ...(site && { site }), ...(accepted && { accepted }) };
+  const acceptedStandalone = parse(acceptedText, standaloneSchema);
+  if ((site ?? accepted ?? acceptedStandalone) === undefined) return undefined;
+  return { ...(site && { site }), ...(accepted && { accepted }), ...(acceptedStandalone && { acceptedStandalone }) };
 }
 
 function parse<T>(text: string | undefined, schema: z.ZodType<T>): T | undefined {

@@ -21,8 +21,6 @@ export const sameInstallation: Precondition<unknown> = {
     if (!isReinstalled(context)) return [];
     const hasSurvivor = context.recovery.some(({ servers, clusterId = "" }) => clustersOf(servers).has(clusterId));
     const back = hasSurvivor ? " A member still has the earlier data, which `ovnha recover` brings back." : "";
-    return [
-      `OVN was reinstalled, so the keeper changes nothing.${back} To keep the new cluster, run \`ovnha doctor --accept content-lost\``,
-    ];
+    return [`OVN was reinstalled, so the keeper changes nothing.${back} To keep the new cluster, run \`ovnha accept\``];
   },
 };

@@ -90,9 +90,7 @@ export const notReinstalled: Precondition = {
   rule: "On Kubernetes, if the keeper knows the lost cluster only from the off-site copy, the database workload is older than the backup. A newer workload shows that an operator has reinstalled OVN.",
   violations: eachRestored(({ takenMs, startMs = takenMs }, decision, context) =>
     reliesOnBucket(decision, context) && (context.site.platform?.installedMs ?? startMs) > startMs
-      ? [
-          "the backups are of an earlier installation. To keep the new cluster, run `ovnha doctor --accept content-lost`",
-        ]
+      ? ["the backups are of an earlier installation. To keep the new cluster, run `ovnha accept`"]
       : [],
   ),
 };

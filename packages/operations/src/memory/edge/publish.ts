@@ -6,7 +6,7 @@ import { DATABASE_KEYS, DATABASE_NAMES, folderOf, type Site } from "@ovnha/clust
 import { identityRecordPath } from "@ovnha/cluster/internal";
 import { memberOf } from "../../plan/site.ts";
 import { placesOf } from "../../survey/edge/places.ts";
-import type { Acceptance } from "../../survey/identity-records.ts";
+import type { Acceptance, StandaloneAcceptance } from "../../survey/identity-records.ts";
 import { type MemberUpdate, siteRecordUpdates } from "../member-updates.ts";
 
 const LIMITS = { timeoutMs: 10_000, outputBytesMax: 65_536 };
@@ -33,7 +33,7 @@ export async function publishIdentity(
 export async function publishAcceptance(
   site: Site,
   { database, members }: DatabaseObservation,
-  record: Acceptance,
+  record: Acceptance | StandaloneAcceptance,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
   const results = await Promise.allSettled(

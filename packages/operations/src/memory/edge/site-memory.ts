@@ -1,18 +1,16 @@
 /** What this machine remembers about a site without being asked. */
-import { noteAcceptance } from "@ovnha/backup/internal";
-import { observe } from "@ovnha/cluster";
-import { type History, type KnownCluster, type Observation, track, type Verdict } from "@ovnha/cluster/core";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
+import type { History, KnownCluster, Observation, Verdict } from "@ovnha/cluster/core";
 import { DATABASE_NAMES, databaseName, EMPTY_DATABASE, type Site } from "@ovnha/cluster/internal/core";
 import { z } from "zod";
 import type { Plan } from "../../plan/plan.ts";
 import { followClusters } from "../../survey/edge/records.ts";
-import { acceptanceOf } from "../../survey/identity-records.ts";
+import { selectClusters } from "../acceptance.ts";
 import type { DrillRecord } from "../drill-record.ts";
 import { decisionSchema, drillsSchema, knownSchema, type LastDecision } from "../formats.ts";
-import { newAcceptance, uncontestedClusters } from "../member-updates.ts";
-import { publishAcceptance } from "./publish.ts";
+import { observeCandidates, storeAcceptance } from "./accept.ts";
 import { readState, stateFolder, writeState } from "./state-files.ts";
-import { findRelays, markRelays, trackSite } from "../../survey/relays.ts";
+import { trackSite } from "../../survey/relays.ts";
 
 /** The files besides the one of each database. Names of schemas cannot contain a hyphen, and OVN has no schema "keeper". */
 const FILES = { accepted: "accepted-clusters", drills: "last-drills", decision: "keeper" };
@@ -87,56 +85,26 @@ export class SiteMemory {
   }
 
   /**
-   * Records the clusters that run now as the valid ones, on this machine and on the members, where keepers and other machines find
-   * the record. `isLocal` leaves out the members. Returns one message for each failure.
+   * Accepts the cluster that the members have, as `acceptCluster` does, but without a comparison or a question. A database with
+   * several clusters is left as it is. `isLocal` changes only this machine's saved state. Returns one message for each failure.
    */
   async acceptClusters(
     databases?: readonly string[],
     signal?: AbortSignal,
     { isLocal = false }: { readonly isLocal?: boolean } = {},
   ): Promise<string[]> {
-    const extras = isLocal ? (["memory"] as const) : (["memory", "disk"] as const);
-    const observation = await observe(this.#site, { databases, extras, fileBytesMax: 0, signal });
-    const marked = markRelays(observation, findRelays(this.#site, observation, {}));
-    const isAgreed = Object.values(track(undefined, marked).history.databases).every(({ clusterId }) => clusterId);
-    // Only the files show whether a member that is down has another cluster.
-    const withFiles = isAgreed || isLocal ? undefined : await observe(this.#site, { databases, extras, signal });
-    const { history } = track(withFiles && uncontestedClusters(withFiles), marked);
-    const failures: string[] = [];
-    const unshared: string[] = [];
-    for (const seen of observation.databases) {
-      const { database } = seen;
-      const { clusterId, content, committed } = history.databases[database] ?? {};
-      if (clusterId === undefined) {
-        failures.push(
-          `${database}: some members are not responding, or belong to a different cluster. Start or remove those members first`,
-        );
-        continue;
-      }
-      const running = { clusterId, content, committed };
-      const saved = await readState(this.folder, database, knownSchema);
-      const acceptance = newAcceptance(seen, running, saved, Date.now());
-      const reason = isLocal ? undefined : await publishAcceptance(this.#site, seen, acceptance, signal);
-      if (reason !== undefined)
-        unshared.push(
-          `${database}, for the keeper and other machines: no member could store the accepted cluster ID (${reason}). Repeat the command with write access to the members, or on the machine that runs ovnha keep`,
-        );
-      const ancestors = saved?.clusterId === clusterId ? saved.ancestors : undefined;
-      // A keeper passes this time on to the backups, which would publish a local acceptance.
-      const shared = isLocal ? acceptanceOf(seen) : acceptance;
-      const acceptedMs = shared?.clusterId === clusterId ? shared.acceptedMs : undefined;
-      if (!(await this.#write(database, { ...running, ancestors, acceptedMs })))
-        failures.push(`${database}: cannot write to ${this.folder}. Set XDG_STATE_HOME to a writable directory`);
-    }
-    const ids = Object.values(history.databases).flatMap(({ clusterId }) => clusterId ?? []);
-    const accepted = [...new Set([...ids, ...(await this.#accepted())])].slice(0, ACCEPTED_MAX);
-    if (ids.length > 0 && failures.length === 0) {
-      await writeState(this.folder, FILES.accepted, accepted);
-      await this.#expireDecision();
-      // The directory can be on another machine, whose backups then learn of the acceptance from the members or the keeper.
-      if (!isLocal && this.#site.backups !== undefined) await noteAcceptance(this.#site.backups, ids).catch(() => {});
-    }
-    return [...failures, ...unshared];
+    const observation = await observeCandidates(this.#site, databases, signal, isLocal);
+    const { selected, refusals } = selectClusters(this.#site, observation, []);
+    const failures = await storeAcceptance(this.#site, observation, selected, { memory: this, isLocal, signal });
+    return [...refusals.map((refusal) => withRemedy(refusal)), ...failures];
+  }
+
+  /** Stores an accepted cluster as the known one. A standalone database has no ID. @throws if the folder cannot be written. */
+  async recordAccepted(database: string, known: KnownCluster): Promise<void> {
+    await writeState(this.folder, database, knownPart(known));
+    const ids = [known.clusterId ?? [], await this.#accepted()].flat();
+    await writeState(this.folder, FILES.accepted, [...new Set(ids)].slice(0, ACCEPTED_MAX));
+    await this.#expireDecision();
   }
 
   /** Returns the records of the last drills, the oldest first. */
@@ -173,7 +141,7 @@ export class SiteMemory {
   async #expireDecision(): Promise<void> {
     const last = await this.lastDecision();
     if (last?.state === "needs-person")
-      await this.recordDecision({ ...last, state: "waiting", text: "an operator has accepted the running clusters" });
+      await this.recordDecision({ ...last, state: "waiting", text: "an operator has accepted the cluster" });
   }
 
   #write(database: string, known: KnownCluster): Promise<boolean> {

@@ -3,6 +3,7 @@ import { whyCannotStart } from "../cannot-start.ts";
 import type { Finding } from "@ovnha/cluster/core";
 import { arrivalsOf, folderOf, majorityOf } from "@ovnha/cluster/internal/core";
 import { findContradiction } from "./contradictions.ts";
+import { isOutdatedForGuard, requireGuard } from "./guarded-start.ts";
 import { joinProtocolRemedy } from "./join-protocol.ts";
 import { repairOfOutsider } from "./other-clusters.ts";
 import { isDeclaredStopped } from "../../survey/stopped.ts";
@@ -27,7 +28,7 @@ export function chooseRepair(situation: Situation, server: Server): MemberRepair
     findContradiction(situation, server) ?? repairOfRejected(situation, server) ?? repairByIdentity(situation, server);
   // A reinstalled host lacks its data directory too, which the installer must create.
   const needsStart = needed.kind === "start" || needed.kind === "rejoin" || isBlockedBy(needed, "FOLDER");
-  const repair = needsStart ? requireStart(situation, needed) : needed;
+  const repair = requireGuard(situation, needsStart ? requireStart(situation, needed) : needed);
   const isDoubtful = repair.kind === "needs-operator" && repair.question.code !== "CUT_OFF";
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
   if (isDoubtful || !isFull) return repair;
@@ -87,6 +88,7 @@ function repairOfMember(situation: Situation, server: Server): MemberRepair {
   // Otherwise its vote is needed, and the order of the starts keeps it from winning.
   if (state === "stopped" && quorumSurvivesWithout && file?.isTorn !== true && has("state-went-backwards"))
     return { server, kind: "rejoin", problem: "outdated database file" };
+  if (isOutdatedForGuard(situation, server)) return { server, kind: "rejoin", problem: "outdated database file" };
   // The server would refuse such a file at every start.
   const isUnlisted = file?.serverId !== undefined && file.servers !== undefined && !(file.serverId in file.servers);
   if (state === "stopped" && leader !== undefined && isUnlisted)

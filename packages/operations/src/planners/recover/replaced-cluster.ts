@@ -1,7 +1,6 @@
 /** Advice for a site whose members all have another cluster than its own: after a wipe, a refill or a manual restore. */
 import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { Advice } from "@ovnha/cluster/core";
-import { majorityOf } from "@ovnha/cluster/internal/core";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import type { Server } from "../../survey/server.ts";
@@ -50,7 +49,7 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
     return question(
       "has older data than the backup",
       [`the last write to this cluster was at ${timeText(lastWriteMs)}. To get the newer data,`, restore],
-      ["To keep the older data instead,", adviceToAccept(situation, server, id)],
+      ["To keep the older data instead,", adviceToAccept(situation, id)],
     );
   const copyBack =
     unique === undefined || unique.inBackup.count === 0
@@ -64,7 +63,7 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
     [
       "if this cluster has your switches and ports, because Kube-OVN or Neutron has refilled it after a disk wipe " +
         "or because you restored it manually, keep it:",
-      adviceToAccept(situation, server, id),
+      adviceToAccept(situation, id),
     ],
     copyBack,
     ["To return to the earlier data instead, and lose the rows that only this cluster has,", restore],
@@ -87,17 +86,10 @@ function adviceToRestore(backup: SourceFacts | undefined): Sentences {
   ];
 }
 
-/** Only a working cluster can be accepted. The file of any other one has to be restored. */
-function adviceToAccept({ database, options, servers }: Situation, { name }: Server, id: string): Advice {
+function adviceToAccept({ database, options }: Situation, id: string): Advice {
   if (options.expected?.clusterIds?.[database] !== undefined)
     return { text: `set expected.clusterIds.${database} to ${id} in the site file`, needs: "site-file" };
-  const own = servers.filter(({ clusterId }) => clusterId === id);
-  return own.length >= majorityOf(Math.max(...own.map(({ listed }) => listed.length)))
-    ? { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") }
-    : {
-        text: `copy the database files from ${name} to this machine, and name them all in {command}`,
-        command: ovnha("restore", "FILE", "--accept", "second-cluster"),
-      };
+  return { text: "run {command}", command: ovnha("accept", id.slice(0, 8)) };
 }
 
 function isRecordedBootstrap({ options, bootstraps }: Situation, id: string): boolean {

@@ -34,7 +34,7 @@ function unusedRebuild(situation: Situation): PlanFinding[] {
       text: `if rows are missing, copy ${file.path} to this machine, and run {command} to see what a restore would lose.`,
       command: ovnha("restore", "FILE"),
     },
-    { text: "If the present data is right, run {command}", command: ovnha("doctor", "--accept", "content-lost") },
+    { text: "If the present data is right, run {command}", command: ovnha("accept") },
   ];
   return [{ code: "NOT_HEALTHY", text, ...advised(remedy) }];
 }

@@ -28,7 +28,7 @@ export function checkOtherClusters(restore: Restore, findings: Findings, source:
       `the members are in ${others} instead of the expected cluster ${known}. The restore discards their current data`,
       {
         text: "if the current cluster holds your data, for example after a manual rebuild, keep it by running {command}",
-        command: ovnha("doctor", "--accept", "content-lost"),
+        command: ovnha("accept"),
       },
     );
 }

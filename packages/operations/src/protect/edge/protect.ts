@@ -108,7 +108,7 @@ function unconfirmedText(doubt: ClusterDoubt): string {
   const remedy =
     doubt.isUnread && doubt.answer === "unknown"
       ? "Check the bucket and its keys."
-      : "If the members were wiped, run `ovnha recover`. If this cluster is the right one, run `ovnha doctor --accept content-lost`.";
+      : "If the members were wiped, run `ovnha recover`. If this cluster is the right one, run `ovnha accept`.";
   return `${doubtText(doubt)}. ${remedy}`;
 }
 

@@ -7,6 +7,8 @@ import { BackupError } from "@ovnha/backup";
 import { PlanError } from "../../plan/error.ts";
 import type { Observation } from "@ovnha/cluster/core";
 import { baseName, type DatabaseKey, folderOf, HERE, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
+import { guardedFile } from "../guard.ts";
+import { readGuard } from "./guard.ts";
 import { type Places, placesOf, type Runners } from "./places.ts";
 import { isNear } from "./servers.ts";
 import { serverRef } from "../../plan/server.ts";
@@ -133,9 +135,15 @@ async function askMember(
       isKnown ? host.find(identityPath).catch(() => undefined) : undefined,
       Promise.all([...withRecords].map((folder) => recordsIn(host, folder))),
     ]);
+    const saved = identity === undefined ? undefined : await readGuard(host, identityPath).catch(() => undefined);
     const withAddresses = found.map(([key, facts]) => [
       key,
-      { ...facts, address: member.addresses[key], removedAddresses: removedAddresses(records.flat(), site, key) },
+      {
+        ...facts,
+        address: member.addresses[key],
+        removedAddresses: removedAddresses(records.flat(), site, key),
+        guarded: guardedFile(saved, site, member, key),
+      },
     ]);
     const facts: MemberFacts = {
       name,

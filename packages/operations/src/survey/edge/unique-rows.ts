@@ -47,7 +47,8 @@ export async function readUniqueRows(
     : { uniqueRowsByCluster: { [first[0]]: onlyInOne, [second[0]]: onlyInOther } };
 }
 
-function difference(names: ReadonlySet<string>, others: ReadonlySet<string>): RowSample {
+/** Returns the names that `others` lacks. */
+export function difference(names: ReadonlySet<string>, others: ReadonlySet<string>): RowSample {
   const unique = [...names].filter((name) => !others.has(name)).sort();
   return { count: unique.length, examples: unique.slice(0, EXAMPLES_MAX).map((name) => name.slice(0, 100)) };
 }

@@ -1,0 +1,86 @@
+/** Compares the cluster that an operator wants to accept with the other clusters on the members, and with the last backups. */
+import { namesIn, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
+import type { DatabaseObservation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, diskOf, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
+import { countDataRows } from "@ovnha/dbfile/internal";
+import type { PresentCluster, Selection } from "../../memory/acceptance.ts";
+import { withMemberFile } from "../../survey/edge/member-file.ts";
+import { placesOf } from "../../survey/edge/places.ts";
+import { difference } from "../../survey/edge/unique-rows.ts";
+import { raftMembersOf } from "../../survey/raft-members.ts";
+import type { AcceptedDatabase, ComparedData } from "../acceptance-plan.ts";
+
+type Content = { readonly rows: number; readonly dateMs: number | undefined; readonly names: Set<string> | undefined };
+type Read = { readonly data: ComparedData; readonly names: Set<string> | undefined };
+
+/** Reads one file of each side. A file that cannot be read is still listed. */
+export async function compareAccepted(
+  site: Site,
+  seen: DatabaseObservation,
+  { database, kept, others, unread }: Selection,
+  signal: AbortSignal | undefined,
+): Promise<AcceptedDatabase> {
+  const own = await readPresent(site, seen, kept, signal);
+  const sides: Read[] = [];
+  for (const other of others) sides.push(await readPresent(site, seen, other, signal));
+  for (const { clusterId, path, endMs } of await lastBackups(site, database, kept)) {
+    const { rows, names } = (await readContent(database, path, signal).catch(() => undefined)) ?? {};
+    sides.push({ data: { clusterId, members: [], backup: path, rows, lastWriteMs: endMs }, names });
+  }
+  signal?.throwIfAborted();
+
+  const givenUp = sides
+    .map(({ data, names }) => ({ ...data, missingRows: names && own.names && difference(names, own.names) }))
+    .filter((side) => side.backup === undefined || side.clusterId !== kept.clusterId || hasMore(side, own.data));
+  const needsRecovery = raftMembersOf(seen).some(
+    (member) => !kept.members.includes(member.member) || serverRowOf(member)?.connected !== true,
+  );
+  return { database, kept: own.data, givenUp, unread, needsRecovery };
+}
+
+/** A cluster's own backup is worth showing only if the cluster has lost something since. */
+function hasMore({ missingRows, rows = 0 }: ComparedData, kept: ComparedData): boolean {
+  return (missingRows?.count ?? 0) > 0 || rows > (kept.rows ?? 0);
+}
+
+async function readPresent(
+  site: Site,
+  { database, members }: DatabaseObservation,
+  cluster: PresentCluster,
+  signal: AbortSignal | undefined,
+): Promise<Read> {
+  const [newest] = members
+    .filter(({ member }) => cluster.members.includes(member))
+    .flatMap((seen) => {
+      const file = diskOf(seen)?.file;
+      return file === undefined ? [] : [{ member: seen.member, ...file }];
+    })
+    .toSorted((a, b) => (b.lastTerm ?? 0) - (a.lastTerm ?? 0) || (b.lastIndex ?? 0) - (a.lastIndex ?? 0));
+  if (newest === undefined) return { data: { ...cluster, rows: undefined, lastWriteMs: undefined }, names: undefined };
+
+  const host = placesOf(site, undefined, signal).host(newest.member);
+  const read = (file: string): Promise<Content> => readContent(database, file, signal);
+  const content = await withMemberFile(host, newest.path, newest.sizeBytes ?? 0, read).catch(() => undefined);
+  const lastWriteMs = newest.lastWriteMs ?? content?.dateMs;
+  return { data: { ...cluster, rows: content?.rows, lastWriteMs }, names: content?.names };
+}
+
+async function readContent(database: string, file: string, signal: AbortSignal | undefined): Promise<Content> {
+  const { rows, dateMs } = await countDataRows(file, { signal, includeUncommitted: true, untilBad: true });
+  const names = database === DATABASE_NAMES.nb ? await namesIn(file, signal) : undefined;
+  return { rows: Object.values(rows).reduce((sum, count) => sum + count, 0), dateMs, names };
+}
+
+type LastBackup = { readonly clusterId: string | undefined; readonly path: string; readonly endMs: number };
+
+/** Returns the last good backup, and the last backup of each other cluster that was backed up after it. */
+async function lastBackups({ backups }: Site, database: string, kept: PresentCluster): Promise<LastBackup[]> {
+  if (backups === undefined) return [];
+  const catalogue = new SiteCatalogue(await readableEntries([backups], database), {}, Date.now());
+  const [good] = catalogue.good();
+  const later = catalogue.clustersHere().flatMap(({ clusterId, path, lastMs }) => {
+    const isOther = clusterId !== kept.clusterId && clusterId !== good?.clusterId;
+    return isOther && path !== undefined && lastMs > (good?.endMs ?? 0) ? [{ clusterId, path, endMs: lastMs }] : [];
+  });
+  return good === undefined ? later : [good, ...later];
+}

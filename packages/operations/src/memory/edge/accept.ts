@@ -1,0 +1,121 @@
+/** Stores an acceptance in every place that remembers a cluster: saved state, the members, the backups and the disk guards. */
+import { existsSync } from "node:fs";
+import { noteAcceptance } from "@ovnha/backup/internal";
+import { observe } from "@ovnha/cluster";
+import {
+  type DatabaseObservation,
+  type History,
+  type KnownCluster,
+  type Observation,
+  track,
+} from "@ovnha/cluster/core";
+import { EMPTY_DATABASE, type Site } from "@ovnha/cluster/internal/core";
+import { standaloneAcceptedMs } from "../../survey/identity-records.ts";
+import { findRelays, markRelays } from "../../survey/relays.ts";
+import type { Selection } from "../acceptance.ts";
+import { newAcceptance } from "../member-updates.ts";
+import { updateGuards } from "./guards.ts";
+import { publishAcceptance } from "./publish.ts";
+
+/** The part of a `SiteMemory` that an acceptance uses. */
+type SavedState = {
+  readonly folder: string;
+  recall(): Promise<{ readonly history: History }>;
+  recordAccepted(database: string, known: KnownCluster): Promise<void>;
+};
+
+type StoreOptions = {
+  readonly memory: SavedState;
+  /** Changes only the saved state. */
+  readonly isLocal?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** Observes the servers and, unless `isLocal`, their files, which show the clusters of the servers that are down. */
+export async function observeCandidates(
+  site: Site,
+  databases: readonly string[] | undefined,
+  signal: AbortSignal | undefined,
+  isLocal = false,
+): Promise<Observation> {
+  const observation = await observe(site, { databases, extras: isLocal ? ["memory"] : ["memory", "disk"], signal });
+  return markRelays(observation, findRelays(site, observation, {}));
+}
+
+/** Returns one message for each place that could not be updated. A failure does not keep the other places from being updated. */
+export async function storeAcceptance(
+  site: Site,
+  observation: Observation,
+  selected: readonly Selection[],
+  options: StoreOptions,
+): Promise<string[]> {
+  const failures: string[] = [];
+  for (const selection of selected) {
+    const seen = observation.databases.find(({ database }) => database === selection.database);
+    if (seen === undefined) continue;
+    const own = await storeOne(site, observation, seen, selection, options);
+    failures.push(...own.map((text) => `${selection.database}: ${text}`));
+  }
+  return failures;
+}
+
+async function storeOne(
+  site: Site,
+  observation: Observation,
+  seen: DatabaseObservation,
+  selection: Selection,
+  { memory, isLocal = false, signal }: StoreOptions,
+): Promise<string[]> {
+  const { database, kept, discards } = selection;
+  const { clusterId } = kept;
+  const saved = (await memory.recall()).history.databases[database];
+  const current = currentState(observation, seen, selection);
+  // The operator has agreed to what the observation showed, and may have taken a while to answer.
+  const observedMs = Math.max(observation.endedMs, (standaloneAcceptedMs(seen) ?? 0) + 1);
+  const record =
+    clusterId === undefined
+      ? ({ version: 1, model: "standalone", acceptedMs: observedMs } as const)
+      : newAcceptance(seen, { ...current, clusterId }, saved, observedMs, discards);
+  const failures: string[] = [];
+
+  // A keeper passes this time on to the backups, which would publish a local acceptance.
+  const acceptedMs = isLocal ? undefined : record.acceptedMs;
+  const ancestors = saved?.clusterId === clusterId ? saved?.ancestors : undefined;
+  const saveLocally = (): Promise<unknown> =>
+    memory
+      .recordAccepted(database, { ...current, ancestors, acceptedMs })
+      .catch(() => failures.push(`cannot write to ${memory.folder}. Set XDG_STATE_HOME to a writable directory`));
+  if (isLocal) {
+    await saveLocally();
+    return failures;
+  }
+
+  const reason = await publishAcceptance(site, seen, record, signal);
+  if (reason !== undefined)
+    failures.push(
+      `no member could store the acceptance for the keeper and other machines (${reason}). ` +
+        "Repeat the command with write access to the members, or on the machine that runs ovnha keep",
+    );
+  await saveLocally();
+  failures.push(...(await updateGuards(site, seen, kept, signal)));
+  // The directory can be on another machine, whose backups then learn of the acceptance from the members or the keeper.
+  const { backups } = site;
+  if (backups !== undefined && existsSync(backups))
+    await noteAcceptance(backups, { database, clusterId, acceptedMs: record.acceptedMs }).catch((error: Error) =>
+      failures.push(`cannot note the acceptance in ${backups} (${error.message}). Repeat the command as its owner`),
+    );
+  return failures;
+}
+
+/** Returns the size and the last commit of the accepted cluster. Both are unknown while its servers are down. */
+function currentState(
+  observation: Observation,
+  seen: DatabaseObservation,
+  { database, kept }: Selection,
+): KnownCluster {
+  const { clusterId } = kept;
+  const own = { ...seen, members: seen.members.filter(({ member }) => kept.members.includes(member)) };
+  const before: History = { version: 1, databases: { [database]: { ...EMPTY_DATABASE, clusterId } } };
+  const { content, committed } = track(before, { ...observation, databases: [own] }).history.databases[database] ?? {};
+  return { clusterId, content, committed };
+}

@@ -1,0 +1,34 @@
+/** Keeps a recovery from starting a server that the disk guard would block. */
+import { ovnha } from "@ovnha/cluster/internal";
+import { hostFacts } from "../../survey/facts.ts";
+import { type GuardRefusal, guardRefusal } from "../../survey/guard.ts";
+import type { Server } from "../../survey/server.ts";
+import type { Situation } from "../../survey/situation.ts";
+import { ask, type MemberRepair } from "./repair.ts";
+
+/** Returns whether a stopped server's guard knows its file to be an older copy. A rejoin resets the guard. */
+export function isOutdatedForGuard(situation: Situation, server: Server): boolean {
+  return server.state === "stopped" && refusalOf(situation, server)?.isOutdated === true;
+}
+
+/** Turns the start of a server into a question if its guard remembers another cluster, which only an operator may overrule. */
+export function requireGuard(situation: Situation, repair: MemberRepair): MemberRepair {
+  const { server, kind } = repair;
+  const refusal = kind === "start" ? refusalOf(situation, server) : undefined;
+  if (refusal === undefined || refusal.isOutdated) return repair;
+  const remedy = [
+    {
+      text: "if this cluster has the right data, run {command}, which updates the guard.",
+      command: ovnha("accept", situation.clusterId?.slice(0, 8) ?? "CLUSTER"),
+    },
+    { text: "Otherwise, run {command}", command: ovnha("restore", "BACKUP"), needs: "earlier-steps" as const },
+  ];
+  const detail = `the disk guard blocks the start: ${refusal.message}`;
+  return ask(server, "blocked by the disk guard", "CANNOT_START", remedy, detail);
+}
+
+function refusalOf({ key, options, servers }: Situation, server: Server): GuardRefusal | undefined {
+  const others = servers.filter((other) => other !== server && (other.disk === undefined || other.file !== undefined));
+  const files = others.map(({ file }) => file);
+  return guardRefusal(hostFacts(options.hosts, server.name, key)?.guarded, server.file, files);
+}
