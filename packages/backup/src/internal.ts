@@ -1,7 +1,13 @@
 /** What only the other packages of ovnha need. Users cannot import it. */
 export { receiveArchive, removedAtExit, type Scratch, scratchFolder } from "./archive/edge/archive.ts";
-export { previousOf } from "./catalogue/baseline.ts";
 export { brokenSince } from "./catalogue/choice.ts";
+export {
+  type Continuity,
+  type ContinuityEvidence,
+  checkContinuity,
+  type Discontinuity,
+  type ServedData,
+} from "./catalogue/continuity.ts";
 export { coverageHints, covers, uncoveredPeriods } from "./catalogue/coverage.ts";
 export { planDeletions } from "./catalogue/deletion.ts";
 export { readEmergencyEntry } from "./catalogue/edge/emergency.ts";
@@ -18,9 +24,9 @@ export {
 } from "./catalogue/edge/streams.ts";
 export { type ContinuousEntry, hasManifest, isContinuous, type ManifestEntry } from "./catalogue/entry.ts";
 export { describeDoubt, type Identity } from "./catalogue/identity.ts";
-export { lossesSince } from "./catalogue/loss.ts";
-export { hasLaterChanges } from "./catalogue/order.ts";
+export { beginsLower, hasLaterChanges } from "./catalogue/order.ts";
 export { backupReachOf } from "./catalogue/reach.ts";
+export { findRowLoss } from "./catalogue/row-loss.ts";
 export { SiteCatalogue } from "./catalogue/site-catalogue.ts";
 export { addressesIn, type BackupStore, listedStore, readStores } from "./catalogue/store.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";
@@ -74,6 +80,8 @@ export { BUCKET_COPIES, isBackupName, isBucketAddress, manifestName, verifiedNam
 export { STREAM_DIRECTORY, type StreamState } from "./store/stream-state.ts";
 export { BatchedSnapshot } from "./take/edge/batched-snapshot.ts";
 export { readLiveRows } from "./take/edge/live-rows.ts";
+export { hasNamedRowsOf } from "./take/edge/live-names.ts";
+export { readContinuity } from "./take/edge/read-continuity.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";
 export { UuidList } from "./take/edge/uuid-list.ts";
 export { VERSION } from "./version.ts";

@@ -32,7 +32,7 @@ export { compareMasters, type MasterComparison } from "./notices/compare-masters
 export { canCommit, hasSteppedDown, judgedServers, ofOvn } from "./notices/databases.ts";
 export { diagnose } from "./notices/diagnose.ts";
 export { earlyConversion } from "./notices/early-conversion.ts";
-export { doubtText } from "./notices/identity.ts";
+export { doubtCode, doubtText } from "./notices/identity.ts";
 export { REJECTION_REMEDY } from "./notices/kubernetes.ts";
 export { comparedMasters } from "./notices/masters.ts";
 export { RESTART_NORTHD } from "./notices/northd-log.ts";
@@ -58,6 +58,7 @@ export {
 export { readCertificates } from "./observe/surroundings/edge/certificates.ts";
 export { askChassis } from "./observe/surroundings/edge/chassis.ts";
 export { readContested } from "./observe/surroundings/edge/claims.ts";
+export { countTransaction, parseCounts } from "./observe/tables.ts";
 export { readRewrittenRows, readTableSizes } from "./observe/surroundings/edge/growth.ts";
 export { askLimits, askServer } from "./observe/surroundings/edge/limits.ts";
 export { readStoppedNorthd } from "./observe/surroundings/edge/northd-container.ts";

@@ -1,30 +1,22 @@
 /** What the earlier backups in a directory say about a new one. */
-import type { Manifest } from "../store/manifest.ts";
-import type { CatalogueEntry } from "./entry.ts";
-
-export type Described = Pick<Manifest, "database" | "createdAt" | "cluster" | "rows" | "keyRows"> & {
-  readonly file: Pick<Manifest["file"], "name">;
-};
+import { hasSameData, type Subject } from "./clusters.ts";
+import { type CatalogueEntry, hasManifest, isVerified, withoutEmpty } from "./entry.ts";
 
 /**
- * Returns the backup to compare with: the newest verified one that was taken earlier, of the same cluster if there is one.
- * The log index decides if no clock does.
+ * Returns the backup to compare with: the newest verified full one that was taken until `atMs`. One of the same cluster comes first,
+ * and then one with the same global row. The log index decides if no clock does.
  */
-export function previousOf<T extends Described>(backup: Described, verified: readonly T[]): T | undefined {
-  const others = verified.filter(
-    ({ database, file }) => database === backup.database && file.name !== backup.file.name,
-  );
-  const same = others.filter(({ cluster }) => cluster?.cid === backup.cluster?.cid);
-  const newest = (list: readonly T[]): T | undefined =>
-    list
-      .filter(({ createdAt }) => Date.parse(createdAt) <= Date.parse(backup.createdAt))
-      .sort((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0];
-  const lastIndex = backup.cluster?.indexMax ?? backup.cluster?.index ?? 0;
-  const indexOf = ({ cluster }: T): number => cluster?.index ?? 0;
-  const byIndex = same
-    .filter((other) => backup.cluster !== undefined && indexOf(other) <= lastIndex)
-    .sort((a, b) => indexOf(b) - indexOf(a));
-  return newest(same) ?? byIndex[0] ?? newest(others);
+export function previousOf(
+  served: Subject & { readonly atMs: number },
+  backups: readonly CatalogueEntry[],
+): CatalogueEntry | undefined {
+  const verified = withoutEmpty(backups).filter(hasManifest).filter(isVerified);
+  const earlier = verified.filter(({ endMs }) => endMs <= served.atMs).toSorted((a, b) => b.endMs - a.endMs);
+  const isSameCluster = ({ clusterId }: CatalogueEntry): boolean => clusterId === served.clusterId;
+  const [byIndex] = verified
+    .filter((backup) => isSameCluster(backup) && (backup.index ?? Number.NaN) <= (served.index ?? Number.NaN))
+    .toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
+  return earlier.find(isSameCluster) ?? byIndex ?? earlier.find((backup) => hasSameData(backup, served)) ?? earlier[0];
 }
 
 /** Returns the last election timer that was recorded for a cluster. `entries` has the most recent backup first. */

@@ -11,6 +11,7 @@ import {
   hasManifest,
   isContinuous,
   type ManifestEntry,
+  withoutEmpty,
 } from "./entry.ts";
 import { type RetentionScope, siteEntries, vouchedBackups } from "./ownership.ts";
 import { entriesToFree, expiredEntries, totalBytes } from "./retention.ts";
@@ -111,7 +112,7 @@ function isManaged({ path, trust }: ContinuousEntry): boolean {
 }
 
 /**
- * Removes a set only if the policy would also remove it without the doubtful backups. An emergency backup never takes a
+ * Removes a set only if the policy would also remove it without the doubtful and the empty backups. An emergency backup never takes a
  * periodic backup's day or month, because the keeper deletes it at the next emergency.
  */
 function rotatedBackups(
@@ -119,7 +120,7 @@ function rotatedBackups(
   { policy, nowMs, local }: Rotation,
 ): RotatedPlan<CatalogueEntry> {
   const all = (local === undefined ? entries : vouchedBackups(entries, local)).filter(hasManifest);
-  const trusted = withoutDoubtful(all);
+  const trusted = withoutDoubtful(withoutEmpty(all));
   const periodic = trusted.filter(({ kind }) => kind === "periodic");
   const planFor = (backups: readonly ManifestEntry[]): RotationPlan =>
     planRotation(rotationSets(backups), policy, nowMs);

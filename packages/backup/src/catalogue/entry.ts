@@ -1,6 +1,6 @@
 /** The one record that describes a backup of any kind. Every rule of the catalogue works on these records. */
 import type { FoundDatabase } from "@ovnha/dbfile/internal/core";
-import { type Manifest, mayBeOld } from "../store/manifest.ts";
+import { type Manifest, mayBeOld, totalRows } from "../store/manifest.ts";
 import type { IdentityLabel } from "../store/label.ts";
 import { parseMark, type VerifiedMark } from "../store/mark.ts";
 import type { StreamState } from "../store/stream-state.ts";
@@ -146,4 +146,29 @@ export function isVerified({ trust }: CatalogueEntry): boolean {
 /** Returns what a backup says about the identity of its cluster. */
 export function labelOf({ manifest, state }: CatalogueEntry): IdentityLabel {
   return manifest ?? state ?? {};
+}
+
+/** Returns a backup's row counts. Those of a continuous file are its snapshot's. */
+export function countedRowsOf({ manifest, state }: CatalogueEntry): Pick<Manifest, "rows" | "keyRows"> | undefined {
+  return manifest ?? (state?.snapshotRows && { rows: state.snapshotRows });
+}
+
+/** Returns the ID of the last transaction in a backup. */
+export function lastTransactionOf({ manifest, state }: CatalogueEntry): string | undefined {
+  return manifest?.cluster?.lastTransaction ?? state?.lastTransaction;
+}
+
+/** Returns whether a full backup lacks even the global row. A server that cannot load its file offers such a database. */
+export function hasNoRows({ manifest }: Pick<CatalogueEntry, "manifest">): boolean {
+  return manifest !== undefined && totalRows(manifest) === 0;
+}
+
+/**
+ * Leaves out the backups without rows, unless their database has no other. Such a backup never outranks one with rows, whatever its
+ * mark says, because restoring it would turn an outage into a working empty cluster.
+ */
+export function withoutEmpty<Entry extends CatalogueEntry>(entries: readonly Entry[]): Entry[] {
+  const sound = entries.filter((entry) => entry.trust !== "damaged" && !hasNoRows(entry));
+  const filled = new Set(sound.map(({ database }) => database));
+  return entries.filter((entry) => !(hasNoRows(entry) && filled.has(entry.database)));
 }

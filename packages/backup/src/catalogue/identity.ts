@@ -18,6 +18,8 @@ export type SiteRecords = {
   readonly disowned?: readonly (string | undefined)[] | undefined;
   /** The site file beside their backups shares no address with the present members. */
   readonly elsewhere?: readonly (string | undefined)[] | undefined;
+  /** The running cluster has every named row of their last good backups. */
+  readonly contained?: readonly string[] | undefined;
   /** Why a store could not be read. */
   readonly unread?: string | undefined;
 };
@@ -29,6 +31,8 @@ const ANSWERS = {
   /** It has the same global row as the site's cluster. */
   "same-data": "yes",
   rebuilt: "yes",
+  /** It has another global row, but every named row of the site's last backup, as after `ovsdb-client restore`. */
+  "same-rows": "yes",
   /** It has verified backups, and no other data has a better claim. */
   "backed-up": "yes",
   /** No store has other data of this site. */
@@ -46,6 +50,8 @@ const ANSWERS = {
   "used-prefix": "unknown",
   /** It has the site's data, but ran beside the site's cluster, or replaced it without a record. */
   copy: "unknown",
+  /** There is no backup to compare with, and a member has another cluster. */
+  contested: "unknown",
   /** A global row is missing, so the data cannot be compared. */
   "no-evidence": "unknown",
 } as const;
@@ -87,6 +93,7 @@ export function identifyRunning(
   }
   const earlier = others.filter(({ clusterId }) => !records.elsewhere?.includes(clusterId));
   if (earlier.some((other) => hasSameData(cluster, other) && other.label !== "rejected")) return because("same-data");
+  if (records.contained?.length) return because("same-rows");
   if (cluster.label === "rejected") return because("disowned");
   if (isRebuilt(cluster)) return because("rebuilt");
   if (cluster.hasVerified && cluster.lastSnapshotMs > 0) return because("backed-up");
@@ -117,7 +124,7 @@ export type BackupChoice = {
 /** Returns the choice among the backed-up clusters of this site, and the one that is `running`. */
 export function chooseAmong(
   clusters: readonly BackedUpCluster[],
-  { accepted = [], disowned = [], elsewhere = [] }: SiteRecords,
+  { accepted = [], disowned = [], elsewhere = [], contained = [] }: SiteRecords,
   nowMs: number,
   running?: BackedUpCluster,
 ): BackupChoice {
@@ -127,6 +134,7 @@ export function chooseAmong(
     return {
       ...stored,
       ...(cluster === running && { members: [SITE], listed: [SITE], lastMs: nowMs }),
+      ...(cluster === running && contained.length > 0 && { contains: contained, hasLeader: true }),
       ...(accepted.includes(cluster.clusterId) && { confirmedMs: nowMs, isOnlyFirst: false }),
       ...(disowned.includes(cluster.clusterId) && { isRejected: true, confirmedMs: undefined }),
     };
@@ -176,6 +184,7 @@ function because(evidence: Identity["evidence"], original?: BackedUpCluster): Id
 export function describeDoubt({ evidence, original, unread }: Identity): string {
   if (evidence === "unread") return `could not be compared with the earlier backups: ${unread}`;
   if (evidence === "other-site") return "belongs to a site with other members";
+  if (evidence === "contested") return "is not the only cluster on the members, and has no earlier backup";
   if (evidence === "copy") return "has a copy of the site's data, but no operator or recovery has accepted it";
   if (original?.path === undefined) return "was recorded as not being your original cluster";
   const origin = evidence === "used-prefix" ? ", a backup of other members in the same prefix" : "";

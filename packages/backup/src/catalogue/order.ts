@@ -66,6 +66,14 @@ function wasRolledBack(
   });
 }
 
+/** Returns whether a backup began at a lower log index than an earlier one of its cluster had reached. Overlapping files do not count. */
+export function beginsLower(later: CatalogueEntry, { kind, endMs, index = 0 }: CatalogueEntry): boolean {
+  const { startMs, state } = later;
+  if ((state?.snapshotIndex ?? later.index ?? index) >= index) return false;
+  if (kind === "continuous" && state !== undefined) return startMs > endMs && state.gaps.length > 0;
+  return startMs > endMs + WRITERS_SLACK_MS;
+}
+
 type Position = { readonly cid?: string | undefined; readonly index?: number | undefined; readonly takenMs: number };
 
 /** Returns whether restoring `chosen` would discard changes that `other` has. After a rollback, each has some. */

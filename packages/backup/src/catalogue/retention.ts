@@ -3,8 +3,9 @@
  * the newest first.
  */
 import type { RetentionPolicy } from "../store/retention-policy.ts";
+import { checkContinuity } from "./continuity.ts";
 import { uncoveredPeriods } from "./coverage.ts";
-import type { ContinuousEntry } from "./entry.ts";
+import { type ContinuousEntry, countedRowsOf } from "./entry.ts";
 import { siteEntries } from "./ownership.ts";
 import type { Period } from "./periods.ts";
 
@@ -64,13 +65,25 @@ export function totalBytes(files: readonly ContinuousEntry[]): number {
 
 /**
  * Returns the files that are never deleted: the newest; the one with the highest log index, in case the clock was wrong; and the
- * last file of the previous cluster and of each recently replaced one, which has the rows from before a restore.
+ * last file of the previous cluster and of each recently replaced one, which has the rows from before a restore; and those around a loss.
  */
 function essentialFiles(files: readonly ContinuousEntry[]): (ContinuousEntry | undefined)[] {
   const [newest] = files;
   const ofCluster = files.filter(({ clusterId }) => clusterId === newest?.clusterId);
   const [highest] = ofCluster.toSorted((a, b) => b.state.index - a.state.index);
-  return [newest, highest, without(files, ofCluster)[0], ...recentlyReplaced(files).map(([last]) => last)];
+  const replaced = recentlyReplaced(files).map(([last]) => last);
+  return [newest, highest, without(files, ofCluster)[0], ...replaced, ...aroundLoss(ofCluster)];
+}
+
+/** Returns the last file with data that the newest snapshot does not continue, and the file after it, which shows that loss. */
+function aroundLoss(files: readonly ContinuousEntry[]): ContinuousEntry[] {
+  const [newest] = files;
+  if (newest === undefined) return [];
+  const { database, clusterId, globalRow, endMs: atMs } = newest;
+  const served = { database, clusterId, globalRow, atMs, counted: countedRowsOf(newest) };
+  const continuity = checkContinuity({ served, backups: files });
+  const at = continuity.answer === "no" ? files.findIndex(({ path }) => path === continuity.backup.path) : -1;
+  return at < 1 ? [] : files.slice(at - 1, at + 1);
 }
 
 /** Returns the files of each cluster that a restore, a rebuild or an undo has recently replaced. After an undo, a cluster can occur twice. */

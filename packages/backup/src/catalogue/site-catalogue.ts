@@ -2,7 +2,9 @@
 import { withoutKeyRows } from "@ovnha/client/internal/core";
 import type { ClusterEvidence } from "@ovnha/cluster/internal";
 import type { Manifest } from "../store/manifest.ts";
+import { findLosses } from "./backup-losses.ts";
 import { type BackedUpCluster, clustersIn, hasSameData, type Subject, summarize } from "./clusters.ts";
+import { recentBackups } from "./continuity.ts";
 import { entriesCovering, searchOrder } from "./coverage.ts";
 import {
   type CatalogueEntry,
@@ -11,6 +13,7 @@ import {
   isContinuous,
   isVerified,
   type ManifestEntry,
+  withoutEmpty,
 } from "./entry.ts";
 import { backupEvidence } from "./evidence.ts";
 import {
@@ -22,7 +25,6 @@ import {
   identifyRunning,
   type SiteRecords,
 } from "./identity.ts";
-import { findLosses } from "./loss.ts";
 import {
   CLOCK_SLACK_MS,
   continuousFiles,
@@ -52,6 +54,7 @@ export type LastData = {
 /** The backups of one database in any number of stores. Every list that it returns has the most recent data first. */
 export class SiteCatalogue {
   readonly #entries: readonly CatalogueEntry[];
+  readonly #empty: readonly CatalogueEntry[];
   readonly #clusters: readonly BackedUpCluster[];
   readonly #records: SiteRecords;
   readonly #nowMs: number;
@@ -64,8 +67,13 @@ export class SiteCatalogue {
     nowMs: number,
     unavailable: readonly CatalogueEntry[] = [],
   ) {
-    this.#entries = mostRecentFirst(entries, nowMs);
-    this.#clusters = clustersIn([...entries, ...unavailable], nowMs);
+    const filled = new Set(withoutEmpty([...entries, ...unavailable]));
+    this.#entries = mostRecentFirst(
+      entries.filter((entry) => filled.has(entry)),
+      nowMs,
+    );
+    this.#empty = entries.filter((entry) => !filled.has(entry));
+    this.#clusters = clustersIn([...filled], nowMs);
     this.#records = records;
     this.#nowMs = nowMs;
     this.#choice = chooseAmong(this.#clusters, records, nowMs);
@@ -126,7 +134,7 @@ export class SiteCatalogue {
   /** Returns the site's last full backup that has passed verification, or that nothing in the catalogue would keep from passing. */
   lastSound(): ManifestEntry | undefined {
     const all = this.intact();
-    const verified = all.filter(isVerified).map(({ manifest }) => manifest);
+    const verified = all.filter(isVerified);
     return all.find((entry) => this.#isOwn(entry) && findLosses(entry.manifest, verified).length === 0);
   }
 
@@ -208,22 +216,16 @@ export class SiteCatalogue {
   }
 
   /**
-   * Returns the intact backup of a cluster with the highest log index, among those that were complete at a moment. A cluster that
-   * is behind that index after this moment has been rolled back. The current continuous file only counts once it has stopped growing.
+   * Returns the backups of a cluster for the continuity check of data that was observed at a moment. A backup has no log index here if
+   * it may have been written later. That holds for the current continuous file until it has stopped growing.
    */
-  furthest(clusterId: string | undefined, beforeMs: number): CatalogueEntry | undefined {
-    const own = this.#entries.filter((entry) => entry.clusterId === clusterId);
+  recent(clusterId: string | undefined, beforeMs: number): CatalogueEntry[] {
+    const own = this.#entries.filter((entry) => entry.clusterId === clusterId && entry.kind !== "emergency");
     const lastStartMs = Math.max(...own.filter(isContinuous).map(({ startMs }) => startMs));
     const isComplete = ({ kind, startMs, endMs }: CatalogueEntry): boolean =>
       endMs < beforeMs - (kind === "continuous" && startMs === lastStartMs ? CLOCK_SLACK_MS : WRITERS_SLACK_MS);
-    return own
-      .filter((entry) => entry.kind !== "emergency" && entry.trust !== "damaged" && isComplete(entry))
-      .toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0))[0];
-  }
-
-  /** Returns whether the continuous backup shows that a backup's cluster later worked with a lower log index. */
-  wasRolledBack(entry: CatalogueEntry): boolean {
-    return !withoutRolledBack(this.#entries).includes(entry);
+    const settled = own.map((entry) => (isComplete(entry) ? entry : { ...entry, index: undefined }));
+    return recentBackups({ clusterId, atMs: this.#nowMs }, settled);
   }
 
   /** Returns the last backup of the site's data, if a lost cluster that nobody has confirmed has more recent verified backups. */
@@ -239,7 +241,8 @@ export class SiteCatalogue {
       const identity = this.#exclusion(entry);
       return identity === undefined ? [] : [[entry.path, `its cluster ${describeDoubt(identity)}`]];
     });
-    return new Map(reasons.length < this.#entries.length ? reasons : []);
+    const empty = this.#empty.map(({ path }): [string, string] => [path, "it has no rows"]);
+    return new Map([...empty, ...(reasons.length < this.#entries.length ? reasons : [])]);
   }
 
   /** Returns the last backup without a doubt that has other data than the chosen one. */

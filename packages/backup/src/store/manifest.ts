@@ -1,7 +1,7 @@
 /** The manifest beside a backup: what was copied, from where, and the hash that detects changes. */
 import { z } from "zod";
 import { BackupError } from "../error.ts";
-import { type IdentityLabel, LABEL_SHAPE } from "./label.ts";
+import { CONTINUITY_SHAPE, type ContinuityLabel, type IdentityLabel, LABEL_SHAPE } from "./label.ts";
 
 /** Increased when an older program would misread a manifest. */
 export const FORMAT_VERSION = 1;
@@ -51,40 +51,41 @@ export type BackupCluster = {
 };
 
 /** Describes a backup, so that a program can check it. */
-export type Manifest = IdentityLabel & {
-  readonly format: "ovnha-backup";
-  readonly formatVersion: 1;
-  /** ISO 8601, UTC: when the rows were read. */
-  readonly createdAt: string;
-  /** How long the backup took, in ms. */
-  readonly durationMs: number;
-  readonly database: string;
-  readonly schema: { readonly version?: string | undefined; readonly cksum?: string | undefined };
-  /** Absent for a standalone source. */
-  readonly cluster?: BackupCluster | undefined;
-  /** Rows of each table of the schema, empty tables included. */
-  readonly rows: { readonly [table: string]: number };
-  /** How many of the `Address_Set` rows hold the clients' write keys, and so are not the site's data. Absent if none does. */
-  readonly keyRows?: number | undefined;
-  readonly file: {
-    /** A name without a folder: the manifest is in the same folder. */
-    readonly name: string;
-    readonly compression: "none" | "gzip";
-    /** Size and SHA-256 of the file, compressed if it is. */
-    readonly bytes: number;
-    readonly sha256: string;
-    /** Size of the standalone database in the file, uncompressed. */
-    readonly contentBytes: number;
+export type Manifest = IdentityLabel &
+  ContinuityLabel & {
+    readonly format: "ovnha-backup";
+    readonly formatVersion: 1;
+    /** ISO 8601, UTC: when the rows were read. */
+    readonly createdAt: string;
+    /** How long the backup took, in ms. */
+    readonly durationMs: number;
+    readonly database: string;
+    readonly schema: { readonly version?: string | undefined; readonly cksum?: string | undefined };
+    /** Absent for a standalone source. */
+    readonly cluster?: BackupCluster | undefined;
+    /** Rows of each table of the schema, empty tables included. */
+    readonly rows: { readonly [table: string]: number };
+    /** How many of the `Address_Set` rows hold the clients' write keys, and so are not the site's data. Absent if none does. */
+    readonly keyRows?: number | undefined;
+    readonly file: {
+      /** A name without a folder: the manifest is in the same folder. */
+      readonly name: string;
+      readonly compression: "none" | "gzip";
+      /** Size and SHA-256 of the file, compressed if it is. */
+      readonly bytes: number;
+      readonly sha256: string;
+      /** Size of the standalone database in the file, uncompressed. */
+      readonly contentBytes: number;
+    };
+    readonly source: BackupSource;
+    readonly tool: { readonly name: string; readonly version: string; readonly engine: "native" | "ovsdb-tool" };
+    /** The databases that were backed up together, including this one. */
+    readonly set: { readonly id: string; readonly databases: readonly string[] };
+    /** `nb_cfg` of NB_Global or SB_Global, which shows how far ovn-northd was. */
+    readonly nbCfg?: number | undefined;
+    /** The UUID of the row in `NB_Global` or `SB_Global`. It survives a rebuild, but not a bootstrap. */
+    readonly globalRow?: string | undefined;
   };
-  readonly source: BackupSource;
-  readonly tool: { readonly name: string; readonly version: string; readonly engine: "native" | "ovsdb-tool" };
-  /** The databases that were backed up together, including this one. */
-  readonly set: { readonly id: string; readonly databases: readonly string[] };
-  /** `nb_cfg` of NB_Global or SB_Global, which shows how far ovn-northd was. */
-  readonly nbCfg?: number | undefined;
-  /** The UUID of the row in `NB_Global` or `SB_Global`. It survives a rebuild, but not a bootstrap. */
-  readonly globalRow?: string | undefined;
-};
 
 const uuid = z.string().regex(/^[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}$/, "must be a UUID");
 const count = z.number().int().min(0);
@@ -138,6 +139,7 @@ const manifestSchema: z.ZodType<Manifest> = z.object({
   nbCfg: z.number().int().optional(),
   globalRow: z.string().optional(),
   ...LABEL_SHAPE,
+  ...CONTINUITY_SHAPE,
 });
 
 /**

@@ -28,6 +28,10 @@ export type StreamState = IdentityLabel & {
   readonly index: number;
   /** The snapshot has every change up to this log index. It shows how far an incomplete copy of the file reaches. */
   readonly snapshotIndex?: number | undefined;
+  /** The rows of each table in the snapshot, without the one that holds the clients' write keys. */
+  readonly snapshotRows?: { readonly [table: string]: number } | undefined;
+  /** The ID of the last transaction in the file. */
+  readonly lastTransaction?: string | undefined;
   /** The size of the schema and the snapshot. */
   readonly snapshotBytes: number;
   /** The file is intact up to this size. After a crash, it can end with an incomplete record beyond that. */
@@ -52,6 +56,8 @@ const stateSchema: z.ZodType<StreamState> = z.object({
   currentMs: time,
   index: count,
   snapshotIndex: count.optional(),
+  snapshotRows: z.record(z.string(), count).optional(),
+  lastTransaction: z.string().optional(),
   snapshotBytes: count,
   syncedBytes: count,
   gaps: z.array(z.object({ fromMs: time, toMs: time })),

@@ -189,8 +189,12 @@ test.each([
   expect(new SiteCatalogue([old, emergency, manual], { own: ["old"] }, 200_000).lastData([])?.clusterId).toBe("manual");
 });
 
-test("the furthest backup of a cluster is not one that may have been written since the observation", () => {
+test("a backup that may have been written since the observation has no index to compare with", () => {
   const [finished, current] = [backup("a", "row", 0, { index: 90 }), backup("a", "row", DAY_MS, { index: 95 })];
-  const furthestAt = (ms: number) => new SiteCatalogue([finished, current], {}, ms).furthest("a", ms);
-  expect([furthestAt(DAY_MS + 600_000), furthestAt(2 * DAY_MS)]).toEqual([finished, current]);
+  const indexesAt = (ms: number) =>
+    new SiteCatalogue([finished, current], {}, ms).recent("a", ms).map(({ index }) => index);
+  expect([indexesAt(DAY_MS + 600_000), indexesAt(2 * DAY_MS)]).toEqual([
+    [undefined, 90],
+    [95, 90],
+  ]);
 });

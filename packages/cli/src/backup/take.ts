@@ -74,6 +74,7 @@ async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOpti
     ...sources,
     optionalDatabases: isSelected ? [] : ["ic-nb", "ic-sb"].map(databaseName),
     isSiteCluster: accept.includes("rows-lost") ? async () => true : clusterCheck(sources.site, signal),
+    acceptLoss: accept.includes("rows-lost"),
     // The folder of the site file has been there before; if it is missing, so is its disk.
     createFolder: flags.into !== undefined,
     gzip: flags.gzip,
@@ -94,9 +95,13 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
   if (flags.json === true) throw new UsageError("--into - and --json both need standard output; leave out --json");
   const aside = { ...terminal, out: terminal.err };
   const options = await optionsOf(flags, aside);
-  const taken = await takeArchive(output, options);
+  const taken = await takeArchive(output, { ...options, env: terminal.environment });
   printTaken(aside, { ...taken, warnings: taken.warnings.map((text) => completeCommands(text, flags)) }, flags);
-  return exitOf(taken, taken.backups.filter(isDoubtful), options, flags);
+  for (const { database, loss } of taken.backups.map(({ manifest }) => manifest))
+    if (loss !== undefined) print(aside, `problem: ${database} ${loss.reason}\n`);
+  if (taken.backups.some(({ manifest }) => manifest.loss !== undefined))
+    print(aside, "If that was intended, repeat the command with --accept rows-lost.\n");
+  return exitOf(taken, taken.backups.filter(isUnsound), options, flags);
 }
 
 /** Returns the exit code for a set. `unverified` are its backups that were written, but cannot be trusted. */
@@ -104,6 +109,10 @@ function exitOf(taken: TakenSet, unverified: readonly TakenBackup[], options: Ta
   const excused = flags.accept?.includes("ic-failed") ? (options.optionalDatabases ?? []) : [];
   if (taken.skipped?.some((database) => !excused.includes(database))) return EXIT.unknown;
   return unverified.every(({ manifest }) => excused.includes(manifest.database)) ? EXIT.good : EXIT.warning;
+}
+
+function isUnsound({ manifest }: Pick<TakenBackup, "manifest">): boolean {
+  return manifest.doubt !== undefined || manifest.loss !== undefined;
 }
 
 function isDoubtful({ manifest }: TakenBackup): boolean {
@@ -153,32 +162,40 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   return code === EXIT.good && hasUploadFailed ? EXIT.warning : code;
 }
 
-function conclusionOf(backups: number, reports: readonly VerifyReport[], warnings: readonly string[]): string {
-  const failed = reports.filter(({ ok }) => !ok).length;
-  const done = `Backed up ${count(backups, "database")}`;
+/** Returns the result in a few words. A backup without a report has no damage, so only its manifest can count against it. */
+function checkedText({ manifest }: TakenBackup, report: VerifyReport | undefined): string {
+  if (report?.ok === false) return verdictOf(report);
+  if (report === undefined && isUnsound({ manifest }))
+    return manifest.doubt === undefined ? "ROWS LOST" : "MAY BE EMPTY";
+  return mayBeOld(manifest.source) ? "intact, may be stale" : "intact";
+}
+
+function conclusionOf({ backups, warnings }: TakenSet, reports: readonly VerifyReport[]): string {
+  const failed = (reports.length === 0 ? backups.filter(isUnsound) : reports.filter(({ ok }) => !ok)).length;
+  const done = `Backed up ${count(backups.length, "database")}`;
   if (failed > 0) return `${done}, but ${count(failed, "backup")} failed verification.`;
   return warnings.length === 0 ? `${done}.` : `${done}, with ${count(warnings.length, "warning")}.`;
 }
 
-/** Without reports, all backups are known to be whole. */
 function printTaken(
   terminal: Terminal,
-  { backups, warnings }: TakenSet,
+  taken: TakenSet,
   flags: TakeFlags,
   reports: readonly VerifyReport[] = [],
 ): void {
-  const rows = backups.map(({ path, manifest }, index) => {
-    const report = reports[index];
+  const { backups, warnings } = taken;
+  const rows = backups.map((backup, index) => {
+    const { path, manifest } = backup;
     return [
       path,
       String(totalRows(manifest)),
       size(manifest.file.bytes),
       duration(manifest.durationMs),
       `${manifest.source.role ?? manifest.source.kind} ${manifest.source.place}`,
-      report?.ok === false ? verdictOf(report) : mayBeOld(manifest.source) ? "intact, may be stale" : "intact",
+      checkedText(backup, reports[index]),
     ];
   });
-  print(terminal, `${conclusionOf(backups.length, reports, warnings)}\n`);
+  print(terminal, `${conclusionOf(taken, reports)}\n`);
   terminal.out(table(terminal, HEAD, rows, { dispensable: ["from", "took", "size"] }));
   for (const warning of warnings) print({ ...terminal, out: terminal.err }, `warning: ${warning}\n`);
   for (const report of reports) {
@@ -187,7 +204,9 @@ function printTaken(
     if (!report.ok) for (const { message } of problems) terminal.err(`problem: ${message}\n`);
     if (report.manifest?.doubt === undefined) printLossRemedy({ out: terminal.err }, report);
   }
-  if (backups.some(({ manifest }) => manifest.doubt !== undefined && manifest.identity !== "unknown"))
+  if (backups.some(({ manifest: { loss } }) => loss !== undefined && loss.kind !== "shrunk"))
+    terminal.err(`To get the earlier data back:\n  ${completeCommand("ovnha recover", flags)}\n`);
+  else if (backups.some(({ manifest }) => manifest.doubt !== undefined && manifest.identity !== "unknown"))
     terminal.err(
       `To get the earlier data back:\n  ${completeCommand("ovnha recover", flags)}\n` +
         `If you reinstalled OVN on purpose, accept the new cluster:\n  ${completeCommand("ovnha accept", flags)}\n`,

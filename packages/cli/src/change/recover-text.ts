@@ -27,6 +27,7 @@ const REJECTED_CAUSE = "pods-rejected: the API server rejects the helper pods ne
 const DATABASE_CAUSES: readonly Examined["notices"][number]["code"][] = [
   "plan-unfinished",
   "data-replaced",
+  "data-missing",
   "pods-rejected",
   "master-replacement",
   "southbound-erased",

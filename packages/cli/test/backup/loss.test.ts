@@ -2,14 +2,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryFolder } from "@ovnha/testkit";
-import { CID, writeMember } from "@ovnha/testkit/member-files";
+import { writeMember } from "@ovnha/testkit/member-files";
 
 import { describe, expect, test } from "vitest";
-import { listBackups, type Manifest, rotate, takeBackup, verifyBackup } from "@ovnha/backup";
-import { lossesSince, previousOf } from "@ovnha/backup/internal";
+import { listBackups, rotate, takeBackup, verifyBackup } from "@ovnha/backup";
 import { run } from "../support/terminal.ts";
-
-const DAY_MS = 86_400_000;
 
 describe("a backup with a large loss", () => {
   test("is reported, not marked, and replaces no verified backup, until the loss is accepted", async () => {
@@ -65,49 +62,5 @@ describe("a backup with a large loss", () => {
     const { manifestPath } = first.backups[0]!;
     writeFileSync(manifestPath, readFileSync(manifestPath).subarray(0, 200));
     expect(await verifyBackup(second.backups[0]!.path, { record: true })).toMatchObject({ ok: true });
-  });
-});
-
-type Shape = Parameters<typeof lossesSince>[0];
-const backup = (daysAgo: number, rows: Manifest["rows"], cluster: Shape["cluster"], name = `${daysAgo}.db`): Shape => ({
-  database: "N",
-  createdAt: new Date(Date.UTC(2026, 10, 25) - daysAgo * DAY_MS).toISOString(),
-  rows,
-  cluster,
-  file: { name },
-});
-
-describe("the backup to compare with", () => {
-  const at = (index: number, cid = CID): Shape["cluster"] => ({ cid, index });
-
-  test("is the newest one taken earlier, of the same cluster if there is one", () => {
-    const [now, same, older, other] = [
-      backup(0, {}, at(90)),
-      backup(2, {}, at(80)),
-      backup(3, {}, at(70)),
-      backup(1, {}, at(5, "other")),
-    ] as const;
-    expect(previousOf(now, [older, other, same, now])).toBe(same);
-    expect(previousOf(now, [other])).toBe(other);
-    expect(previousOf(backup(4, {}, at(60)), [same, older, other])).toBeUndefined();
-  });
-
-  test("is not one with a date in the future; after the clock was set back, the log index decides", () => {
-    const now = backup(0, {}, at(90));
-    const [future, before] = [backup(-9_000, {}, at(Number.MAX_SAFE_INTEGER)), backup(3, {}, at(70))];
-    expect(previousOf(now, [future, before])).toBe(before);
-    expect(previousOf(now, [backup(-1, {}, at(80))])).toMatchObject({ cluster: { index: 80 } });
-  });
-
-  test("shows a new, empty cluster, and a rebuilt one with all rows is no loss", () => {
-    const before = backup(1, { A: 300, B: 5 }, at(500));
-    const wiped = lossesSince(before, backup(0, { A: 0, B: 0 }, at(3, "new")));
-    expect(wiped.map(({ message }) => message).join("\n")).toMatch(new RegExp(`${CID} .*\\bnew\\b`));
-    expect(lossesSince(before, backup(0, { A: 298, B: 1 }, at(3, "new")))).toEqual([]);
-  });
-
-  test("ignores rows that chassis learn from traffic", () => {
-    const before = backup(1, { MAC_Binding: 9_000, Chassis: 20 }, at(500));
-    expect(lossesSince(before, backup(0, { MAC_Binding: 0, Chassis: 19 }, at(501)))).toEqual([]);
   });
 });

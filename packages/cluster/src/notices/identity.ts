@@ -4,7 +4,13 @@ import type { ClusterDoubt, NoticeDefinition } from "./types.ts";
 
 /** Returns a doubt as a clause, without a full stop. */
 export function doubtText({ database, clusterId, reason }: ClusterDoubt): string {
-  return `${database} cluster ${clusterId.slice(0, 8)} ${reason}`;
+  return clusterId === undefined ? `${database} ${reason}` : `${database} cluster ${clusterId.slice(0, 8)} ${reason}`;
+}
+
+/** Returns the code of the notice that reports a doubt. */
+export function doubtCode({ answer, backupPath }: ClusterDoubt): "data-missing" | "data-replaced" | "identity-unknown" {
+  if (backupPath !== undefined) return "data-missing";
+  return answer === "no" ? "data-replaced" : "identity-unknown";
 }
 
 export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
@@ -27,7 +33,28 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
     ]),
     command: ["ovnha", "recover"],
     check({ doubts = [] }) {
-      const doubt = doubts.find(({ answer }) => answer === "no");
+      const doubt = doubts.find((each) => doubtCode(each) === "data-replaced");
+      return doubt && { text: `${doubtText(doubt)}.` };
+    },
+  },
+  {
+    code: "data-missing",
+    severity: "critical",
+    title: "the running database lacks data that its last good backup has",
+    explanation:
+      "Most rows were deleted, or the members have returned to older files, as from disk snapshots. The database looks healthy. Its new backups do not count as good, and the last good one is kept.",
+    ...advised([
+      { text: "To compare both sides and get the data back, run {command}.", command: ovnha("recover") },
+      { text: "If the change was intended, run {command}.", command: ovnha("doctor", "--accept", "content-lost") },
+    ]),
+    command: ["ovnha", "recover"],
+    check({ doubts = [], verdict }) {
+      // A machine that has seen the loss itself reports it as a finding.
+      const isReported = (database: string): boolean =>
+        verdict.databases.some(
+          (each) => each.database === database && each.findings.some(({ code }) => code === "content-lost"),
+        );
+      const doubt = doubts.find((each) => doubtCode(each) === "data-missing" && !isReported(each.database));
       return doubt && { text: `${doubtText(doubt)}.` };
     },
   },

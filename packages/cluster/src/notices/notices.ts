@@ -69,8 +69,8 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;
   const hasNoListener = chassis[0]?.code === "no-listener";
   const doubts = found(IDENTITY_NOTICES, facts);
-  // Another backup of a replaced cluster would not help.
-  const backups = doubts[0]?.code === "data-replaced" ? undefined : facts.backups;
+  // Another backup of a database that has lost its data would not help.
+  const backups = doubts[0]?.severity === "critical" ? undefined : facts.backups;
   const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], { ...facts, backups });
   const obstacles = found([...KUBERNETES_NOTICES, planUnfinished, ...MASTER_NOTICES], facts);
   return worstFirst([

@@ -19,6 +19,7 @@ import type { Verdict } from "../verdict/types.ts";
 type NoticeCode =
   | "plan-unfinished"
   | "data-replaced"
+  | "data-missing"
   | "identity-unknown"
   | "pods-rejected"
   | "leader-checker-unsafe"
@@ -122,8 +123,11 @@ export type Leftovers = {
 /** A working cluster that the comparison with the backups has not confirmed. */
 export type ClusterDoubt = {
   readonly database: string;
-  readonly clusterId: string;
+  /** Undefined for a standalone database. */
+  readonly clusterId: string | undefined;
   readonly answer: "no" | "unknown";
+  /** It is the site's cluster, but lacks data that the backup at this path has. */
+  readonly backupPath?: string | undefined;
   /** The rest of a sentence that begins with the cluster. */
   readonly reason: string;
   /** The cluster that the backups show to be the site's. */

@@ -14,7 +14,7 @@ export function clusterNotes({ databases }: Observation, history: History): Clus
         clusterId,
         electionTimerMs: statuses.find((status) => status?.role === "leader")?.electionTimer?.ms,
         isUnaccepted: ownId !== undefined && ownId !== clusterId,
-        ...(ownId === clusterId && acceptedMs !== undefined && { isAccepted: true as const }),
+        ...(ownId === clusterId && acceptedMs !== undefined && { isAccepted: true as const, acceptedMs }),
       };
     });
   });

@@ -11,7 +11,7 @@ import { isReinstalled, sameInstallation } from "./preconditions/installation.ts
 import { firstViolation } from "./preconditions/precondition.ts";
 import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
-import { connectionCause, doubtText, replacementStep } from "@ovnha/cluster/internal";
+import { connectionCause, doubtCode, doubtText, replacementStep } from "@ovnha/cluster/internal";
 
 export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups" | "tasks" | "isTaskInText">;
 
@@ -39,8 +39,7 @@ function describeProblem(context: KeeperContext, refusal: Refusal | undefined): 
   const symptoms = summarize(context.recovery).problems.join("; ");
   const [doubt] = context.facts.doubts ?? [];
   if (doubt !== undefined && symptoms === "") {
-    const code = doubt.answer === "no" ? "data-replaced" : "identity-unknown";
-    return criticalFault(context.facts) ?? { code, text: doubtText(doubt), nextCommand: "doctor" };
+    return criticalFault(context.facts) ?? { code: doubtCode(doubt), text: doubtText(doubt), nextCommand: "doctor" };
   }
   const [question] = context.recovery.flatMap(({ outcome }) => outcome.questions);
   const isTaskInText = question !== undefined && question.text === reason?.text;

@@ -1,7 +1,7 @@
 /** What a keeper does about a lost cluster that it knows only from the off-site copy, as after its pod has moved. */
 import type { History, Observation } from "@ovnha/cluster/core";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
-import { type ClusterDoubt, chooseSiteData, type DatabaseEvidence } from "@ovnha/cluster/internal";
+import { type ClusterDoubt, chooseSiteData, type DatabaseEvidence, doubtCode } from "@ovnha/cluster/internal";
 import type { Decision } from "../steps/decision.ts";
 import { clustersOf } from "../survey/clusters.ts";
 import { observedClusters } from "../survey/shared-identity.ts";
@@ -14,7 +14,7 @@ export function replacedOriginals(
   history: History,
   doubts: readonly ClusterDoubt[],
 ): Map<string, string> {
-  const rejections = doubts.filter(({ answer, isUnread }) => answer === "no" && !isUnread);
+  const rejections = doubts.filter((doubt) => doubtCode(doubt) === "data-replaced" && !doubt.isUnread);
   const evidenceOf = (key: DatabaseKey): DatabaseEvidence => {
     const database = DATABASE_NAMES[key];
     const own = rejections.filter((doubt) => doubt.database === database);
@@ -23,7 +23,7 @@ export function replacedOriginals(
     const clusters = [
       ...databases.filter((seen) => seen.database === database).flatMap(observedClusters),
       ...named.map((clusterId) => ({ clusterId })),
-      ...own.map(({ clusterId }) => ({ clusterId, isRejected: true })),
+      ...own.map(({ clusterId = "" }) => ({ clusterId, isRejected: true })),
     ];
     return { clusters, rememberedId };
   };

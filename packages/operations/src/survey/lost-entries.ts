@@ -3,13 +3,11 @@
  * keeps its ID and uses the same log indexes again, so an index alone does not show on which side of the rollback a backup is.
  */
 import type { CatalogueEntry } from "@ovnha/backup";
+import { beginsLower } from "@ovnha/backup/internal";
 import type { SourceFacts } from "./facts.ts";
 import { sharedUntil } from "./file-conditions.ts";
 import { lastIndexOf } from "./server.ts";
 import { mayNeedSource, type Situation } from "./situation.ts";
-
-/** Full backups and the continuous backup can be written by different machines, whose clocks differ. */
-const CLOCK_SLACK_MS = 60_000;
 
 export type Rollback = {
   /** The entries after this log index were lost. */
@@ -57,13 +55,6 @@ export function lastDropMs(entries: readonly CatalogueEntry[]): number | undefin
   return current
     .toSorted((a, b) => b.endMs - a.endMs)
     .find((earlier) => current.some((later) => beginsLower(later, earlier)))?.endMs;
-}
-
-function beginsLower(later: CatalogueEntry, { kind, endMs, index = 0 }: CatalogueEntry): boolean {
-  const { startMs, state } = later;
-  if ((state?.snapshotIndex ?? later.index ?? index) >= index) return false;
-  if (kind === "continuous" && state !== undefined) return startMs > endMs && state.gaps.length > 0;
-  return startMs > endMs + CLOCK_SLACK_MS;
 }
 
 /** Returns the backup with lost entries that the survey has read and found intact. */

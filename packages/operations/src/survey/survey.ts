@@ -1,4 +1,6 @@
 /** One picture of the whole site. `surveySite` takes it, and every planner that moves files works from it. */
+import type { CatalogueEntry } from "@ovnha/backup";
+import type { Continuity } from "@ovnha/backup/internal";
 import type { FoundNotice, History, Observation, Verdict } from "@ovnha/cluster/core";
 import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { PlanCode } from "../plan/plan.ts";
@@ -42,10 +44,8 @@ export type ClusterBackups = {
   /** Its backups record that it has appeared in place of the site's cluster. */
   readonly isRejected?: boolean | undefined;
   readonly beganWithRows?: boolean | undefined;
-  /** The one with the highest log index, of those that were complete before the observation. */
-  readonly furthest?:
-    | { readonly path: string; readonly index: number; readonly endMs: number; readonly wasRolledBack: boolean }
-    | undefined;
+  /** The backups for the continuity check of the cluster's files. */
+  readonly recent?: readonly CatalogueEntry[] | undefined;
   /** Of the most recent full backup. Undefined if there is only a continuous backup. */
   readonly clientRows: number | undefined;
   readonly totalRows: number | undefined;
@@ -84,6 +84,8 @@ export interface Survey {
   readonly clusters?: ByCluster<ClusterFacts> | undefined;
   /** The clusters that have backups, apart from those of other sites. */
   readonly clusterBackups?: { readonly [Key in DatabaseKey]?: readonly ClusterBackups[] } | undefined;
+  /** Whether each working database continues its backups. */
+  readonly continuity?: { readonly [Key in DatabaseKey]?: Continuity } | undefined;
   /** Only if the operator must choose between the present cluster and a backup. */
   readonly uniqueRows?: UniqueRows | undefined;
   /** Only if the operator must choose between two Northbound clusters on the members: the rows that the other lacks, by cluster ID. */
@@ -116,6 +118,7 @@ export type Evidence = JudgeOptions &
     | "rows"
     | "clusters"
     | "clusterBackups"
+    | "continuity"
     | "uniqueRows"
     | "uniqueRowsByCluster"
     | "backups"

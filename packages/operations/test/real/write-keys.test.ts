@@ -1,6 +1,6 @@
 /** The write keys of clients with `retryWrites` are not the site's data. */
 import { takeBackup, verifyBackup } from "@ovnha/backup";
-import { Host, lossesSince } from "@ovnha/backup/internal";
+import { findRowLoss, Host } from "@ovnha/backup/internal";
 import { openDatabase } from "@ovnha/client";
 import { localRunner } from "@ovnha/runner";
 import { dumpRows, type OvsdbCluster, rawCall, SCHEMAS, startCluster, temporaryFolder } from "@ovnha/testkit";
@@ -85,9 +85,9 @@ describe.each(["remote", "file"] as const)("a backup from a %s", (kind) => {
     expect(await verifyBackup(withKeys.path)).toMatchObject({ ok: true, rows: { Address_Set: 1 } });
     const source = await readSource(withKeys.path, { verify: false });
     expect([used(source.rows), used(source.storedRows)]).toEqual([[], [["Address_Set", 1]]]);
-    expect(lossesSince(withData.manifest, withKeys.manifest)).toEqual([
-      { message: expect.stringContaining("this backup has 0 rows, down from 1") },
+    expect(findRowLoss(cluster.database, withData.manifest, withKeys.manifest, 2)?.drops).toEqual([
+      { before: 1, now: 0 },
     ]);
-    expect(lossesSince(withKeys.manifest, { ...withKeys.manifest, rows: {}, keyRows: undefined })).toEqual([]);
+    expect(findRowLoss(cluster.database, withKeys.manifest, { rows: {} }, 2)).toBeUndefined();
   });
 });

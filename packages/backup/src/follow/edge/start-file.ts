@@ -1,4 +1,5 @@
 /** Starts a file of a continuous backup: a snapshot, followed by the changes that arrived while it was read. */
+import { withoutKeyRows } from "@ovnha/client/internal/core";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { ZERO_UUID } from "@ovnha/client/core";
@@ -102,6 +103,7 @@ async function writeDraft(
       currentMs: startMs,
       index: taken.cluster?.index ?? 0,
       snapshotIndex: taken.cluster?.index,
+      snapshotRows: withoutKeyRows(taken),
       electionTimerMs: previous?.clusterId === clusterId ? previous.electionTimerMs : taken.cluster?.electionTimerMs,
       snapshotBytes: taken.bytes,
       syncedBytes: taken.bytes,

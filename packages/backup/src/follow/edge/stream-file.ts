@@ -1,5 +1,5 @@
 /** The file to which a continuous backup is appending, and its state file. */
-import type { JsonObject } from "@ovnha/client/core";
+import { type JsonObject, ZERO_UUID } from "@ovnha/client/core";
 import type { IdentityLabel } from "../../store/label.ts";
 import { BackupError } from "../../error.ts";
 import { storeText } from "../../store/edge/publish.ts";
@@ -119,7 +119,8 @@ export class StreamFile implements Disposable {
     }
     if (this.#state === this.#saved) return undefined;
     this.#log.flush();
-    const state = { ...this.#state, syncedBytes: this.#log.sizeBytes };
+    const lastTransaction = this.transaction === ZERO_UUID ? undefined : this.transaction;
+    const state = { ...this.#state, syncedBytes: this.#log.sizeBytes, lastTransaction };
     this.#state = state;
     if (state.syncedBytes !== this.#saved?.syncedBytes) {
       await this.#log.sync().catch((error: unknown) => {

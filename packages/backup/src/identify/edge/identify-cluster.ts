@@ -1,6 +1,6 @@
 /** Collects the evidence about a running cluster, the cheapest first, and asks the catalogue. */
 import type { Site } from "@ovnha/cluster";
-import type { Subject } from "../../catalogue/clusters.ts";
+import { hasSameData, type Subject } from "../../catalogue/clusters.ts";
 import { directoryStore, withGlobalRows } from "../../catalogue/edge/read.ts";
 import { type CatalogueEntry, hasManifest } from "../../catalogue/entry.ts";
 import type { Identity, SiteRecords } from "../../catalogue/identity.ts";
@@ -24,6 +24,8 @@ export type IdentifyOptions = {
   readonly openBucket: (() => Bucket) | undefined;
   /** Reads the members' records. */
   readonly isSiteCluster?: ClusterCheck | undefined;
+  /** Returns whether the running cluster has every named row of a backup. It is asked only about a cluster that is in doubt. */
+  readonly hasNamedRowsOf?: ((path: string) => Promise<boolean | undefined>) | undefined;
   /** Also reads the bucket if the directories confirm the cluster. Their backups may predate the `offsite` setting. */
   readonly isThorough?: boolean | undefined;
   /** Does not wait for the members' records if the cluster has the data of the last backup. */
@@ -62,10 +64,11 @@ export async function identifyCluster(cluster: RunningCluster, options: Identify
   const entries = await withGlobalRows(await directory.list(database), clusterId, signal);
   const listed = listedStore(directory, entries);
   const local = await readStores([listed], database, site);
-  const judge = (contents: StoreContents, isOwn: boolean | undefined): Identity =>
-    new SiteCatalogue(contents.entries, { ...contents, ...recordsOf(clusterId, isOwn) }, Date.now()).identifyRunning(
-      cluster,
-    );
+  const contained: string[] = [];
+  const judge = (contents: StoreContents, isOwn: boolean | undefined): Identity => {
+    const records = { ...contents, ...recordsOf(clusterId, isOwn), contained };
+    return new SiteCatalogue(contents.entries, records, Date.now()).identifyRunning(cluster);
+  };
 
   if (site?.expected?.clusterIds?.[database] === clusterId) return judge(local, true);
   const isThorough = options.isThorough === true || (await mayPredateBucket(cluster, entries, options));
@@ -79,6 +82,9 @@ export async function identifyCluster(cluster: RunningCluster, options: Identify
   if (quick.evidence === "same-data" && options.isUrgent === true) return quick;
 
   const isOwn = (await isSiteCluster?.(database, clusterId).catch(() => undefined)) ?? noted;
+  const { original } = judge(local, isOwn);
+  if (isOwn === undefined && original?.path !== undefined && (await options.hasNamedRowsOf?.(original.path)) === true)
+    contained.push(...entries.flatMap((entry) => (hasSameData(entry, original) && entry.clusterId) || []));
   const recorded = judge(local, isOwn);
   const isConfirmed = recorded.answer === "yes" && recorded.evidence !== "first" && !isThorough;
   if (openBucket === undefined || isConfirmed || FINAL.includes(recorded.evidence)) return recorded;

@@ -1,13 +1,13 @@
 /** Takes over the backups that a former backup directory has left in a bucket. */
 import { posix } from "node:path";
 import type { Site } from "@ovnha/cluster";
+import { servedDataOf } from "../../catalogue/backup-losses.ts";
+import { checkContinuity } from "../../catalogue/continuity.ts";
 import { listBackups } from "../../catalogue/edge/list.ts";
-import { isContinuous } from "../../catalogue/entry.ts";
+import { hasManifest, isContinuous, type ManifestEntry } from "../../catalogue/entry.ts";
 import { SiteCatalogue } from "../../catalogue/site-catalogue.ts";
 import { listedStore, readStores } from "../../catalogue/store.ts";
 import { BackupError } from "../../error.ts";
-import type { Manifest } from "../../store/manifest.ts";
-import { lossesSince } from "../../catalogue/loss.ts";
 import type { Bucket } from "../bucket.ts";
 import { Ledger } from "./ledger.ts";
 import { bucketStore, listBucket } from "./list.ts";
@@ -25,13 +25,16 @@ export async function adoptBackups(
   const verified = (await listBackups(from)).backups.filter((backup) => backup.verified !== undefined);
   const own = verified.flatMap(({ manifest }) => manifest.cluster?.cid ?? []);
   if (own.length === 0) return;
-  const { entries, backups } = await listBucket(bucket, { signal });
+  const { entries } = await listBucket(bucket, { signal });
   // The former directory would not have verified a backup after a large loss of rows, and so would have kept the earlier ones.
-  const hasLostRows = (earlier: Manifest): boolean => {
+  const hasLostRows = (earlier: ManifestEntry): boolean => {
     const latest = verified.find(({ manifest }) => manifest.database === earlier.database);
-    return latest !== undefined && lossesSince(earlier, latest.manifest).length > 0;
+    if (latest === undefined) return false;
+    const served = { ...servedDataOf(latest.manifest), atMs: Number.POSITIVE_INFINITY, isChosen: false };
+    return checkContinuity({ served, backups: [{ ...earlier, trust: "verified" }] }).answer !== "yes";
   };
-  const sparedSets = new Set(backups.flatMap(({ manifest }) => (hasLostRows(manifest) ? manifest.set.id : [])));
+  const spared = entries.filter(hasManifest).filter(hasLostRows);
+  const sparedSets = new Set(spared.map(({ manifest }) => manifest.set.id));
   for (const database of new Set(entries.map((entry) => entry.database))) {
     const stored = entries.filter((entry) => entry.database === database);
     const store = listedStore(

@@ -14,6 +14,9 @@ export type ClusterNote = {
   readonly isUnaccepted: boolean;
   /** An operator has accepted the cluster. It is not enough that a keeper without saved state has found it running. */
   readonly isAccepted?: true | undefined;
+  /** The time of that acceptance, in ms since 1970, and the rows of each table at that time. It covers no later loss. */
+  readonly acceptedMs?: number | undefined;
+  readonly acceptedRows?: Readonly<Record<string, number>> | undefined;
 };
 
 /** An operator's latest acceptance for one database. A standalone database has no cluster ID. The time is in ms since 1970. */
@@ -36,6 +39,8 @@ const notesSchema = z.object({
       electionTimerMs: z.number().int().min(0).optional(),
       isUnaccepted: z.boolean(),
       isAccepted: z.literal(true).optional(),
+      acceptedMs: z.number().optional(),
+      acceptedRows: z.record(z.string(), z.number()).optional(),
     }),
   ),
 });
@@ -61,12 +66,19 @@ export async function readClusterNotes(directory: string | undefined): Promise<C
 /** Replaces the notes if they have changed. A cluster whose timer was not observed this time keeps its earlier value. */
 export async function writeClusterNotes(directory: string, observed: readonly ClusterNote[]): Promise<void> {
   const earlier = await readClusterNotes(directory);
-  const clusters = observed.map(({ clusterId, electionTimerMs, isUnaccepted, isAccepted }) => ({
-    clusterId,
-    electionTimerMs: electionTimerMs ?? earlier.find((note) => note.clusterId === clusterId)?.electionTimerMs,
-    isUnaccepted,
-    isAccepted,
-  }));
+  const clusters = observed.map(({ clusterId, electionTimerMs, isUnaccepted, isAccepted, ...acceptance }) => {
+    const before = earlier.find((note) => note.clusterId === clusterId);
+    const isLater = (acceptance.acceptedMs ?? 0) > (before?.acceptedMs ?? 0);
+    const { acceptedMs, acceptedRows } = isLater ? acceptance : (before ?? {});
+    return {
+      clusterId,
+      electionTimerMs: electionTimerMs ?? before?.electionTimerMs,
+      isUnaccepted,
+      isAccepted,
+      acceptedMs,
+      acceptedRows,
+    };
+  });
   if (clusters.length === 0 || JSON.stringify(clusters) === JSON.stringify(earlier)) return;
   await storeText(join(directory, FILE), `${JSON.stringify({ format: FORMAT, formatVersion: 1, clusters })}\n`);
 }

@@ -80,8 +80,8 @@ export class ElectionTimerLookup {
   }
 }
 
-/** `OVNHA_NO_TUNNEL=1` says that this process has no credentials for other hosts. */
-function controlSockets(site: Site | undefined, database: string): MemberAccess[] {
+/** Returns the members whose control sockets can be asked. `OVNHA_NO_TUNNEL=1` says that this process has no credentials for other hosts. */
+export function controlSockets(site: Site | undefined, database: string): MemberAccess[] {
   const mayRun = process.env["OVNHA_NO_TUNNEL"] !== "1";
   try {
     return ((site && targetsOf(accessesOf(site)).get(database)) ?? [])

@@ -40,6 +40,8 @@ export type Taken = Written & {
   readonly source: BackupSource;
   readonly nbCfg?: number | undefined;
   readonly globalRow?: string | undefined;
+  /** The other clusters with which members have answered. */
+  readonly otherClusterIds?: readonly string[] | undefined;
 };
 
 /** If the schema is converted during a backup, the rows are read again, this often at most. */
@@ -76,7 +78,8 @@ export async function takeFromServer(
         warnings: [...warnings, ...choice.warnings],
         mayBeOld: row.model === "relay" || !row.connected || member.role === "standby",
       };
-      return { ...taken, source };
+      const otherClusterIds = answers.flatMap((each) => each.row?.cid ?? []).filter((id) => id !== row.cid);
+      return { ...taken, source, otherClusterIds };
     } catch (error) {
       await rm(partial, { force: true });
       if (signal?.aborted || !isOfMember(error)) throw error;

@@ -21,7 +21,7 @@ import { VERSION } from "../../version.ts";
 import { expandNames, type Servers } from "./ask.ts";
 import type { ClusterCheck } from "../../identify/edge/identify-cluster.ts";
 import { findLabel } from "./label.ts";
-import type { IdentityLabel } from "../../store/label.ts";
+import type { ContinuityLabel, IdentityLabel } from "../../store/label.ts";
 import { ElectionTimerLookup } from "./election-timer.ts";
 import { takeFromFile } from "./from-file.ts";
 import { type Taken, takeFromServer } from "./from-server.ts";
@@ -73,7 +73,12 @@ export type TakeOptions = {
    * withholds its mark. Without an answer, a keeper's notes and the earlier backups decide, including those in the site's bucket.
    */
   readonly isSiteCluster?: ClusterCheck | undefined;
-  /** The `AWS_*` variables for that comparison with the site's bucket. Default: `process.env`, if that has keys. */
+  /**
+   * A backup that does not continue the site's last verified one gets a `loss` in its manifest, wherever it is stored, so that
+   * verification withholds its mark. True leaves that out, for data that was deleted or rolled back on purpose. Default: false.
+   */
+  readonly acceptLoss?: boolean | undefined;
+  /** The `AWS_*` variables for the comparison with the site's bucket. Default: `process.env`, if that has keys. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Limit for the size of one database, in bytes. Default: 16 GiB. */
   readonly bytesMax?: number | undefined;
@@ -157,7 +162,7 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
           isCompressed: gzipLevel !== undefined,
           sha256: digest.sha256,
           durationMs: Math.round(performance.now() - startMs),
-          label: await findLabel(taken, into, { ...options, signal }),
+          label: await findLabel(taken, source.servers, into, { ...options, signal }),
         });
         options.onProgress?.({ ...progressOf(taken), phase: "done" });
         return { name, draft, manifest };
@@ -282,7 +287,7 @@ function manifestOf(
     readonly isCompressed: boolean;
     readonly sha256: string;
     readonly durationMs: number;
-    readonly label: IdentityLabel;
+    readonly label: IdentityLabel & ContinuityLabel;
   },
 ): Omit<Manifest, "set"> {
   return {

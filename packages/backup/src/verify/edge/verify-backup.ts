@@ -8,14 +8,14 @@ import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { readContinuousEntry, readStreamState } from "../../catalogue/edge/streams.ts";
-import type { ContinuousEntry } from "../../catalogue/entry.ts";
+import { type ContinuousEntry, type ManifestEntry, manifestEntry } from "../../catalogue/entry.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import { MANIFEST_SUFFIX, manifestName, streamStateName, uncompressedName, verifiedName } from "../../store/names.ts";
 import { type DamagedMark, formatMark, type VerifiedMark } from "../../store/mark.ts";
-import { findLosses } from "../../catalogue/loss.ts";
+import { findLosses } from "../../catalogue/backup-losses.ts";
 import { type Problem, Problems } from "../problem.ts";
 import { runPaced } from "./pace.ts";
-import { verifiedManifests } from "../../catalogue/edge/verified.ts";
+import { verifiedBackups } from "../../catalogue/edge/verified.ts";
 import { readManifest } from "../../catalogue/edge/list.ts";
 import { type Digest, digestFile } from "../../store/edge/digest.ts";
 import { aboutFile, archiveAround } from "../../store/edge/stored.ts";
@@ -33,7 +33,7 @@ export type VerifyOptions = {
   readonly record?: boolean | undefined;
   /**
    * A backup without a mark is compared with the verified one before it in the same folder. A large loss of rows is an error, and
-   * so is a `doubt` in its manifest. Then no mark is written. True makes both a warning, for a database that was emptied on
+   * so is a `doubt` or a `loss` in its manifest. Then no mark is written. True makes them warnings, for a database that was emptied on
    * purpose. Default: true without `record`.
    */
   readonly acceptLoss?: boolean | undefined;
@@ -97,8 +97,8 @@ export async function* verifyBackups(
   }
 }
 
-/** The manifests of the verified backups in each folder, by the names of their files. */
-type VerifiedByFolder = Map<string, Map<string, Manifest>>;
+/** The verified backups in each folder, by the names of their files. */
+type VerifiedByFolder = Map<string, Map<string, ManifestEntry>>;
 
 /** A backup whose check found no error. */
 export type Examined = {
@@ -181,7 +181,11 @@ export async function examineBackup(
     const verified = await verifiedIn(dirname(path), folders);
     for (const { table, message } of findLosses(manifest, [...verified.values()]))
       problems.add("LOSS", message, { table }, isAccepted ? "warning" : "error");
-    if (problems.ok && options.record === true) verified.set(manifest.file.name, manifest);
+    if (problems.ok && options.record === true)
+      verified.set(manifest.file.name, {
+        ...manifestEntry({ path, manifest, verified: undefined }),
+        trust: "verified",
+      });
   } else if (options.record === true) folders.get(dirname(path))?.delete(basename(path));
   // No command reads a mark beside a file that is not a backup of ours. An archive is never changed.
   const mayMark = options.record === true && before !== undefined && (problems.ok || isDamaged(problems));
@@ -216,10 +220,10 @@ function unlessDamage(error: unknown): undefined {
   if (!(error instanceof BackupError) || !["DAMAGED", "UNSUPPORTED"].includes(error.code)) throw error;
 }
 
-async function verifiedIn(folder: string, folders: VerifiedByFolder): Promise<Map<string, Manifest>> {
+async function verifiedIn(folder: string, folders: VerifiedByFolder): Promise<Map<string, ManifestEntry>> {
   const known = folders.get(folder);
   if (known !== undefined) return known;
-  const found = new Map((await verifiedManifests(folder)).map((manifest) => [manifest.file.name, manifest]));
+  const found = new Map((await verifiedBackups(folder)).map((entry) => [entry.manifest.file.name, entry]));
   folders.set(folder, found);
   return found;
 }

@@ -279,6 +279,6 @@ function maySurvey(site: Site): boolean {
 
 /** Returns whether the databases or a plan need attention. A notice such as an expiring certificate can last for days without that. */
 function hasOutage({ facts: { notices = [] }, decision }: Examined): boolean {
-  if (decision.code === "data-replaced" || decision.code === "identity-unknown") return false;
+  if (["data-replaced", "data-missing", "identity-unknown"].includes(decision.code ?? "")) return false;
   return decision.state !== "idle" && !notices.some(({ code }) => code === decision.code && code !== "plan-unfinished");
 }

@@ -3,10 +3,11 @@ import { existsSync } from "node:fs";
 import {
   describeDoubt,
   hasBucketKeys,
+  hasNamedRowsOf,
   type Identity,
   identifyCluster,
-  readableEntries,
-  SiteCatalogue,
+  readContinuity,
+  type ServedData,
   siteBucket,
 } from "@ovnha/backup/internal";
 import type { History, Observation } from "@ovnha/cluster/core";
@@ -17,7 +18,6 @@ import { placesOf } from "../../survey/edge/places.ts";
 import { readRecords } from "../../survey/edge/records.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { acceptedClusters } from "../../survey/identity-records.ts";
-import { isAheadOfLog } from "../../survey/rollback.ts";
 import { checkMount } from "./mount.ts";
 import { SiteMemory } from "./site-memory.ts";
 import { readState, writeState } from "./state-files.ts";
@@ -58,8 +58,8 @@ export function presumedClusters({ databases }: Observation, history: History): 
 }
 
 /**
- * Returns those of {@link presumedClusters} that may not continue the data in the site's backups. A confirmed cluster is not
- * compared again, so a healthy site costs no request. @throws if a cluster or the backup disk does not answer
+ * Returns the working databases that may not continue the data in the site's backups. A cluster is identified only once, so a
+ * healthy site costs no request to the bucket. @throws if a cluster or the backup disk does not answer
  */
 export async function findClusterDoubts(
   site: Site,
@@ -68,49 +68,67 @@ export async function findClusterDoubts(
 ): Promise<ClusterDoubt[]> {
   const { history, stateFolder, isQuick = false, signal } = options;
   const stores = JSON.stringify([site.backups, site.offsite]);
+  const clusters = presumedClusters(observation, history);
   const open: WorkingCluster[] = [];
-  for (const cluster of presumedClusters(observation, history)) {
+  for (const cluster of clusters) {
     const saved =
       stateFolder === undefined ? undefined : await readState(stateFolder, fileOf(cluster), confirmationSchema);
     const isConfirmed =
       saved?.clusterId === cluster.clusterId && saved.stores === stores && (isQuick || !saved.isQuick);
     if (!isConfirmed) open.push(cluster);
   }
-  if (open.length === 0) return [];
+  if (open.length === 0 && isQuick) return [];
   if (site.backups !== undefined) await checkMount(site.backups, signal);
   // The chart's own pods have its settings in their site file, and may not read its Deployment.
   const hasBackupsHere = site.backups !== undefined && existsSync(site.backups);
   const offsite = isQuick || hasBackupsHere ? site.offsite : await findOffsiteAddress(site, signal);
   if (offsite === undefined && site.backups === undefined) return [];
 
-  const doubts = open.map(async (cluster): Promise<ClusterDoubt[]> => {
-    const { database, clusterId } = cluster;
-    const identity = await identify(site, offsite, cluster, observation, options);
-    const { answer, original, unread } = identity;
-    if (answer !== "yes") {
-      // An earlier quick confirmation no longer holds.
-      if (stateFolder !== undefined) await writeState(stateFolder, fileOf(cluster), {}).catch(() => {});
-      const lacksKeys = identity.evidence === "unread" && !hasBucketKeys(offsite, options.env);
-      return [
-        {
-          database,
-          clusterId,
-          answer,
-          reason: describeDoubt(identity),
-          originalId: original?.clusterId,
-          isUnread: unread !== undefined,
-          lacksKeys,
-        },
-      ];
-    }
-    const rollback = await findRollback(site, cluster, observation, history);
-    if (rollback !== undefined) return [rollback];
-    // Without the bucket, the confirmation is only as good as a quick one.
-    const confirmation = { clusterId, stores, isQuick: isQuick || unread !== undefined };
+  const remember = async (cluster: WorkingCluster, confirmation: object): Promise<void> => {
     if (stateFolder !== undefined) await writeState(stateFolder, fileOf(cluster), confirmation).catch(() => {});
-    return [];
+  };
+  const ofClusters = (isQuick ? open : clusters).map(async (cluster): Promise<ClusterDoubt | undefined> => {
+    const identity = open.includes(cluster) ? await identify(site, offsite, cluster, observation, options) : undefined;
+    // A cluster that was confirmed earlier has passed this check against the other clusters' backups.
+    const isChosen = identity === undefined || identity.evidence === "accepted";
+    const doubt =
+      identity === undefined || identity.answer === "yes"
+        ? await findLoss(site, offsite, { ...cluster, isChosen }, options)
+        : doubtOf(cluster, identity, hasBucketKeys(offsite, options.env));
+    // An earlier confirmation no longer holds. Without the bucket, a new one is only as good as a quick one.
+    if (doubt !== undefined) await remember(cluster, {});
+    else if (identity !== undefined)
+      await remember(cluster, {
+        clusterId: cluster.clusterId,
+        stores,
+        isQuick: isQuick || identity.unread !== undefined,
+      });
+    return doubt;
   });
-  return (await Promise.all(doubts)).flat();
+  const ofStandalones = standaloneDatabases(observation).map((database) =>
+    findLoss(site, offsite, { database, clusterId: undefined }, options),
+  );
+  return (await Promise.all([...ofClusters, ...ofStandalones])).filter((doubt) => doubt !== undefined);
+}
+
+function standaloneDatabases({ databases }: Observation): string[] {
+  return DATABASE_KEYS.map((key) => DATABASE_NAMES[key]).filter((database) =>
+    databases
+      .find((seen) => seen.database === database)
+      ?.members.some((member) => serverRowOf(member)?.model === "standalone"),
+  );
+}
+
+function doubtOf({ database, clusterId }: WorkingCluster, identity: Identity, hasKeys: boolean): ClusterDoubt {
+  return {
+    database,
+    clusterId,
+    answer: identity.answer === "no" ? "no" : "unknown",
+    reason: describeDoubt(identity),
+    originalId: identity.original?.clusterId,
+    isUnread: identity.unread !== undefined,
+    lacksKeys: identity.evidence === "unread" && !hasKeys,
+  };
 }
 
 async function identify(
@@ -130,27 +148,40 @@ async function identify(
   const directories = site.backups === undefined ? [] : [site.backups];
   return await identifyCluster(
     { ...cluster, globalRow },
-    { site, directories, openBucket: siteBucket(offsite, env), isSiteCluster, isThorough: !isQuick, bucketMs, signal },
+    {
+      site,
+      directories,
+      openBucket: siteBucket(offsite, env),
+      isSiteCluster,
+      isThorough: !isQuick,
+      bucketMs,
+      signal,
+      hasNamedRowsOf: (path) => hasNamedRowsOf(path, site, cluster, signal),
+    },
   );
 }
 
-/** Compares the leader's log with the backup directory. */
-async function findRollback(
-  { backups }: Site,
-  { database, clusterId }: WorkingCluster,
-  { databases, startedMs }: Observation,
-  history: History,
+/** Applies the continuity check to a database whose cluster is the site's. */
+async function findLoss(
+  site: Site,
+  offsite: string | undefined,
+  { database, clusterId, isChosen }: Pick<ServedData, "database" | "clusterId" | "isChosen">,
+  { history, isQuick, env, signal }: IdentityOptions,
 ): Promise<ClusterDoubt | undefined> {
-  const rows = databases.find((seen) => seen.database === database)?.members.map(serverRowOf) ?? [];
-  const index = rows.find((row) => row?.leader === true && row.cid === clusterId)?.index;
-  const { acceptedMs, committed } = history.databases[database] ?? {};
-  // A machine that has seen the log being cut reports `content-lost`.
-  if (backups === undefined || index === undefined || committed?.cutTo !== undefined) return undefined;
-  const entries = await readableEntries([backups], database);
-  const backup = new SiteCatalogue(entries, {}, startedMs).furthest(clusterId, startedMs);
-  if (backup === undefined || !isAheadOfLog(backup, index, acceptedMs)) return undefined;
-  const reason = `has lost writes: its log ends at entry ${index}, but the backup ${backup.path} reaches entry ${backup.index}`;
-  return { database, clusterId, answer: "unknown", reason, isUnread: false };
+  const continuity = await readContinuity(
+    { database, clusterId, isChosen },
+    {
+      servers: site,
+      site,
+      directories: site.backups === undefined ? [] : [site.backups],
+      openBucket: isQuick === true ? undefined : siteBucket(offsite, env),
+      acceptedMs: history.databases[database]?.acceptedMs,
+      signal,
+    },
+  );
+  if (continuity.answer !== "no") return undefined;
+  const { reason, backup } = continuity;
+  return { database, clusterId, answer: "no", reason, backupPath: backup.path, isUnread: false };
 }
 
 function fileOf({ key }: WorkingCluster): string {

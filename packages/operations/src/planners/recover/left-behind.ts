@@ -1,8 +1,9 @@
 /** Lists what an outcome leaves behind, and the data with which it continues. */
+import { checkContinuity } from "@ovnha/backup/internal";
 import { isSavedFile, type Outcome } from "../../steps/decision.ts";
+import { clientRows } from "../../survey/client-rows.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { type Copies, type Copy, copyOf, lastWriteOn, sizeOfData } from "../../survey/copies.ts";
-import { isAheadOfLog } from "../../survey/rollback.ts";
 import { lastIndexOf, type Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -82,19 +83,27 @@ function decidedMs({ key, database, clusterId, options: { history, hosts } }: Si
 }
 
 /**
- * Returns the backup that shows a rollback. A machine that has seen the loss itself reports it with more detail. A rebuild takes
- * the furthest backup that is intact, so there only one that the cluster has since abandoned is left behind.
+ * Returns the backup whose data the source does not continue. A machine that has seen the loss itself reports it with more detail.
+ * A rebuild takes the furthest backup that is intact, so there only one that the cluster has since abandoned is left behind.
  */
 function backupAheadOfSource(situation: Diagnosis, isRebuild: boolean, source: Source, nowMs: number): Copy[] {
   const { key, database, options, lostRows } = situation;
-  const backups = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === source.clusterId);
-  const { furthest } = backups ?? {};
-  if (furthest === undefined || lostRows.length > 0 || (isRebuild && !furthest.wasRolledBack)) return [];
-  if (!isAheadOfLog(furthest, source.index, options.history?.databases[database]?.acceptedMs)) return [];
-  const { path, endMs: lastWriteMs } = furthest;
-  const clientRows = path === backups?.path ? backups.clientRows : undefined;
-  const copy = copyOf(situation, source.clusterId, source.clusterId, [], nowMs);
-  return [{ ...copy, path, lastWriteMs, clientRows, isDisputed: true, isLossAccepted: false }];
+  if (lostRows.length > 0) return [];
+  const { clusterId } = source;
+  const { acceptedMs } = options.history?.databases[database] ?? {};
+  const continuity =
+    (isRebuild ? undefined : options.continuity?.[key]) ??
+    checkContinuity({
+      served: { database, clusterId, atMs: nowMs, index: isRebuild ? undefined : source.index },
+      backups: options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId)?.recent ?? [],
+      acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs },
+    });
+  if (continuity.answer !== "no") return [];
+  const { path, endMs: lastWriteMs, manifest } = continuity.backup;
+  // Whatever the counts say, the backup has data that the source lacks.
+  const rows = (manifest && clientRows(key, manifest.rows)) || undefined;
+  const copy = copyOf(situation, clusterId, clusterId, [], nowMs);
+  return [{ ...copy, path, lastWriteMs, clientRows: rows, isDisputed: true, isLossAccepted: false }];
 }
 
 /** Returns the code with which the operator accepts the loss of a copy. */

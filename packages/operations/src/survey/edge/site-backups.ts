@@ -2,8 +2,10 @@
 import {
   backupDirectoryOf,
   type BackupStore,
+  type Continuity,
   directoryStore,
   readClusterNotes,
+  readContinuity,
   readStores,
   SiteCatalogue,
 } from "@ovnha/backup/internal";
@@ -65,7 +67,6 @@ export async function siteCatalogue(
 export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, observedMs: number): ClusterBackups[] {
   return catalogue.clustersHere().flatMap(({ clusterId, globalRow, path, firstMs, lastMs, rows, evidence }) => {
     if (clusterId === undefined || path === undefined) return [];
-    const furthest = catalogue.furthest(clusterId, observedMs);
     return {
       clusterId,
       globalRow,
@@ -77,14 +78,25 @@ export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, obs
       isOnlyFirst: evidence.isOnlyFirst,
       isRejected: evidence.isRejected,
       beganWithRows: evidence.beganWithRows,
-      furthest: furthest && {
-        path: furthest.path,
-        index: furthest.index ?? 0,
-        endMs: furthest.endMs,
-        wasRolledBack: catalogue.wasRolledBack(furthest),
-      },
+      recent: catalogue.recent(clusterId, observedMs),
       clientRows: rows && clientRows(key, rows),
       totalRows: rows && Object.values(rows).reduce((sum, count) => sum + count, 0),
     };
   });
+}
+
+/** Returns whether a working database continues its backups. The choice compares a cluster with the other clusters' data. */
+export async function continuityOf(
+  site: SearchedSite,
+  { database, leader, servers, options }: Situation,
+  signal: AbortSignal | undefined,
+): Promise<Continuity | undefined> {
+  const isStandalone = servers.some(({ view }) => view.row?.model === "standalone");
+  if (leader === undefined && !isStandalone) return undefined;
+  const clusterId = isStandalone ? undefined : leader?.clusterId;
+  const { acceptedMs } = options.history?.databases[database] ?? {};
+  return await readContinuity(
+    { database, clusterId, isChosen: !isStandalone },
+    { servers: site, site, directories: backupDirectories(site), acceptedMs, signal },
+  );
 }

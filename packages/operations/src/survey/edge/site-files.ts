@@ -1,5 +1,5 @@
 /** The part of a survey that reads whole files: the rows of rival clusters, files that were set aside, and backups. */
-import type { ContinuousEntry, SiteCatalogue } from "@ovnha/backup/internal";
+import type { Continuity, ContinuousEntry, SiteCatalogue } from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
@@ -13,7 +13,7 @@ import { type Counted, readCluster } from "./cluster-facts.ts";
 import { filesAheadOfMembers, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
 import type { OffsiteBackups, OffsiteRequest } from "./offsite-backups.ts";
 import type { Places } from "./places.ts";
-import { clusterBackupsIn, type SearchedSite, siteCatalogue } from "./site-backups.ts";
+import { clusterBackupsIn, continuityOf, type SearchedSite, siteCatalogue } from "./site-backups.ts";
 import { asideFiles, handMadeOf, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
@@ -24,6 +24,7 @@ export class SiteFiles {
   readonly #unreadContinuous = new Map<DatabaseKey, UnreadFile[]>();
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
   readonly #clusterBackups = new Map<DatabaseKey, ClusterBackups[]>();
+  readonly #continuity = new Map<DatabaseKey, Continuity | undefined>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
   /** By database and cluster ID. `position` is how far the backup had got when it was read. */
@@ -75,6 +76,8 @@ export class SiteFiles {
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
       if (mayNeedSource(situation) || isBeingReplaced(situation)) await this.#readSources(situation, survey.hosts);
       else await this.#readBeforeCut(situation);
+    for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
+      this.#continuity.set(situation.key, await continuityOf(site, situation, this.#signal));
     return this.#addedTo(survey);
   }
 
@@ -95,6 +98,7 @@ export class SiteFiles {
       clusters: this.#byCluster(({ facts }): ClusterFacts => facts),
       backups: [...new Map(backups.flatMap((one) => (one ? [[one.path, one]] : []))).values()],
       clusterBackups: Object.fromEntries(this.#clusterBackups),
+      continuity: Object.fromEntries(this.#continuity),
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
       unread: [...this.#setAside.values()].flatMap(({ unread }) => unread).concat(...this.#unreadContinuous.values()),
