@@ -58,10 +58,12 @@ export type Continuity = { readonly answer: "yes" } | Discontinuity;
 export function checkContinuity({ served, backups, acceptance }: ContinuityEvidence): Continuity {
   const recent = recentBackups(served, backups);
   const previous = recent.find((backup) => !isContinuous(backup) && isVerified(backup));
-  const open = recent.filter(({ endMs }) => endMs > (acceptance?.atMs ?? Number.NEGATIVE_INFINITY));
+  const acceptedMs = acceptance?.atMs ?? Number.NEGATIVE_INFINITY;
+  const endedSince = recent.filter(({ endMs }) => endMs > acceptedMs);
+  const begunSince = recent.filter(({ startMs }) => startMs > acceptedMs);
   const loss =
-    findRollback(served, open) ??
-    (previous === undefined ? findEmptiedFile(served, open) : compareRows(served, previous, acceptance));
+    findRollback(served, endedSince) ??
+    (previous === undefined ? findEmptiedFile(served, begunSince) : compareRows(served, previous, acceptance));
   return loss ?? { answer: "yes" };
 }
 

@@ -19,7 +19,7 @@ const ORDINARY_DELETIONS_MAX = 1_000;
 /** Deleting one of these rows also deletes its ports and rules. */
 const NETWORK_TABLES = ["Logical_Switch", "Logical_Router"];
 /** The size of Southbound's other tables depends on the traffic, or on the version of ovn-northd. */
-const SOUTHBOUND_TABLES = ["Chassis", "Datapath_Binding", "Port_Binding"];
+const SOUTHBOUND_TABLES = ["SB_Global", "Chassis", "Datapath_Binding", "Port_Binding"];
 
 /**
  * Returns the loss between two counts, if it is large. `logEntries` is the number of Raft log entries between them, if it is known.
@@ -38,12 +38,12 @@ export function findRowLoss(
   if (all.before > 0 && all.now === 0) return { kind: "emptied", drops: [all] };
   // A schema conversion can remove a table.
   const tables = Object.keys(had)
-    .filter((table) => table in later.rows && !isLearnedTable(table))
+    .filter((table) => table in later.rows && isCompared(database, table))
     .map((table) => ({ table, before: had[table] ?? 0, now: has[table] ?? 0 }));
 
   // ovn-northd and the chassis fill Southbound again, and follow Northbound in batches of any size.
   if (database === DATABASE_NAMES.sb) {
-    const drops = tables.filter((drop) => SOUTHBOUND_TABLES.includes(drop.table) && isAlmostAll(drop));
+    const drops = tables.filter(isAlmostAll);
     return drops.length === 0 ? undefined : { kind: "shrunk", drops };
   }
 
@@ -58,6 +58,11 @@ export function findRowLoss(
   const deletions = networks.now < networks.before ? networks.before - networks.now : lostRows;
   if (logEntries < deletions) return { kind: isMostOf(total) ? "emptied" : "shrunk", drops };
   return lostRows > ORDINARY_DELETIONS_MAX ? { kind: "shrunk", drops } : undefined;
+}
+
+/** Returns whether the size of a table can show a loss. */
+export function isCompared(database: string, table: string): boolean {
+  return database === DATABASE_NAMES.sb ? SOUTHBOUND_TABLES.includes(table) : !isLearnedTable(table);
 }
 
 /** Returns the rest of a sentence that begins with the database or the table. `source` names the earlier count. */

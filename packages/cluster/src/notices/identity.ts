@@ -45,7 +45,7 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
       "Most rows were deleted, or the members have returned to older files, as from disk snapshots. The database looks healthy. Its new backups do not count as good, and the last good one is kept.",
     ...advised([
       { text: "To compare both sides and get the data back, run {command}.", command: ovnha("recover") },
-      { text: "If the change was intended, run {command}.", command: ovnha("doctor", "--accept", "content-lost") },
+      { text: "If the change was intended, run {command}.", command: ovnha("accept") },
     ]),
     command: ["ovnha", "recover"],
     check({ doubts = [], verdict }) {

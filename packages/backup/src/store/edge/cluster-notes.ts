@@ -14,9 +14,8 @@ export type ClusterNote = {
   readonly isUnaccepted: boolean;
   /** An operator has accepted the cluster. It is not enough that a keeper without saved state has found it running. */
   readonly isAccepted?: true | undefined;
-  /** The time of that acceptance, in ms since 1970, and the rows of each table at that time. It covers no later loss. */
+  /** The time of that acceptance, in ms since 1970. The keeper passes it on from the members. */
   readonly acceptedMs?: number | undefined;
-  readonly acceptedRows?: Readonly<Record<string, number>> | undefined;
 };
 
 /** An operator's latest acceptance for one database. A standalone database has no cluster ID. The time is in ms since 1970. */
@@ -24,6 +23,8 @@ export type AcceptanceNote = {
   readonly database: string;
   readonly clusterId?: string | undefined;
   readonly acceptedMs: number;
+  /** The rows of each table at that time, if a server was running. They show a later loss, which the acceptance does not cover. */
+  readonly rows?: Readonly<Record<string, number>> | undefined;
 };
 
 const FILE = ".clusters.json";
@@ -40,7 +41,6 @@ const notesSchema = z.object({
       isUnaccepted: z.boolean(),
       isAccepted: z.literal(true).optional(),
       acceptedMs: z.number().optional(),
-      acceptedRows: z.record(z.string(), z.number()).optional(),
     }),
   ),
 });
@@ -51,6 +51,7 @@ const acceptanceSchema = z.object({
   database: z.string(),
   clusterId: z.string().optional(),
   acceptedMs: z.number(),
+  rows: z.record(z.string(), z.number()).optional(),
 });
 
 /** Returns the notes in a backup directory. A missing or invalid file has none. */
@@ -66,19 +67,13 @@ export async function readClusterNotes(directory: string | undefined): Promise<C
 /** Replaces the notes if they have changed. A cluster whose timer was not observed this time keeps its earlier value. */
 export async function writeClusterNotes(directory: string, observed: readonly ClusterNote[]): Promise<void> {
   const earlier = await readClusterNotes(directory);
-  const clusters = observed.map(({ clusterId, electionTimerMs, isUnaccepted, isAccepted, ...acceptance }) => {
-    const before = earlier.find((note) => note.clusterId === clusterId);
-    const isLater = (acceptance.acceptedMs ?? 0) > (before?.acceptedMs ?? 0);
-    const { acceptedMs, acceptedRows } = isLater ? acceptance : (before ?? {});
-    return {
-      clusterId,
-      electionTimerMs: electionTimerMs ?? before?.electionTimerMs,
-      isUnaccepted,
-      isAccepted,
-      acceptedMs,
-      acceptedRows,
-    };
-  });
+  const clusters = observed.map(({ clusterId, electionTimerMs, isUnaccepted, isAccepted, acceptedMs }) => ({
+    clusterId,
+    electionTimerMs: electionTimerMs ?? earlier.find((note) => note.clusterId === clusterId)?.electionTimerMs,
+    isUnaccepted,
+    isAccepted,
+    acceptedMs,
+  }));
   if (clusters.length === 0 || JSON.stringify(clusters) === JSON.stringify(earlier)) return;
   await storeText(join(directory, FILE), `${JSON.stringify({ format: FORMAT, formatVersion: 1, clusters })}\n`);
 }
@@ -97,8 +92,8 @@ export async function noteAcceptance(directory: string, acceptance: AcceptanceNo
 export async function readAcceptance(directory: string, database: string): Promise<AcceptanceNote | undefined> {
   try {
     const text = await readSmallFile(acceptancePath(directory, database));
-    const { clusterId, acceptedMs } = acceptanceSchema.parse(JSON.parse(text));
-    return { database, clusterId, acceptedMs };
+    const { clusterId, acceptedMs, rows } = acceptanceSchema.parse(JSON.parse(text));
+    return { database, clusterId, acceptedMs, rows };
   } catch {
     return undefined;
   }

@@ -12,11 +12,11 @@ import {
 } from "../../catalogue/continuity.ts";
 import { directoryStore } from "../../catalogue/edge/read.ts";
 import { type CatalogueEntry, isContinuous, isVerified, lastTransactionOf } from "../../catalogue/entry.ts";
-import { NO_CLUSTER, REBUILT_INDEX_MIN } from "../../catalogue/evidence.ts";
+import { REBUILT_INDEX_MIN } from "../../catalogue/evidence.ts";
 import { type BackupStore, readStores } from "../../catalogue/store.ts";
 import type { Bucket } from "../../offsite/bucket.ts";
 import { bucketStore } from "../../offsite/edge/list.ts";
-import { readClusterNotes } from "../../store/edge/cluster-notes.ts";
+import { readAcceptance, readClusterNotes } from "../../store/edge/cluster-notes.ts";
 import type { Servers } from "./ask.ts";
 import { hasNamedRowsOf } from "./live-names.ts";
 import { readServedData } from "./served-data.ts";
@@ -52,7 +52,7 @@ export async function readContinuity(running: RunningDatabase, options: Continui
   const served = await readServed(running, backups, options);
   const unaccepted = checkContinuity({ served, backups });
   if (unaccepted.answer === "yes") return unaccepted;
-  const acceptance = await readAcceptance(running, options);
+  const acceptance = await findAcceptance(running, options);
   const continuity = checkContinuity({ served, backups, acceptance });
   return continuity.answer === "yes" ? { ...continuity, acceptedMs: acceptance?.atMs } : continuity;
 }
@@ -99,21 +99,24 @@ async function readServed(
 }
 
 /** Returns the latest acceptance in the backup directory, on the members or in the saved state. */
-async function readAcceptance(
-  { database, clusterId = NO_CLUSTER }: RunningDatabase,
-  { site, directories, acceptedMs, signal }: ContinuityOptions,
+async function findAcceptance(
+  { database, clusterId }: RunningDatabase,
+  { site, directories: [directory], acceptedMs, signal }: ContinuityOptions,
 ): Promise<LossAcceptance | undefined> {
-  const note = (await readClusterNotes(directories[0])).find((each) => each.clusterId === clusterId);
+  const noted = directory === undefined ? undefined : await readAcceptance(directory, database);
   const mayAskMembers = site !== undefined && process.env["OVNHA_NO_TUNNEL"] !== "1";
   const seen = mayAskMembers
     ? await observe(site, { databases: [database], extras: ["disk"], fileBytesMax: 0, signal }).catch(() => undefined)
     : undefined;
-  const onMembers = (seen?.databases[0]?.members ?? [])
-    .flatMap((member) => diskOf(member)?.identity?.accepted ?? [])
-    .filter((record) => record.clusterId === clusterId);
-  const times = [acceptedMs, note?.acceptedMs, ...onMembers.map((record) => record.acceptedMs)];
-  const atMs = Math.max(0, ...times.filter((ms) => ms !== undefined));
+  const onMembers = (seen?.databases[0]?.members ?? []).map((member) => {
+    const { accepted, acceptedStandalone } = diskOf(member)?.identity ?? {};
+    return clusterId === undefined ? acceptedStandalone && { ...acceptedStandalone, clusterId } : accepted;
+  });
+  const times = [noted, ...(await readClusterNotes(directory)), ...onMembers].map((record) =>
+    record?.clusterId === clusterId ? (record?.acceptedMs ?? 0) : 0,
+  );
+  const atMs = Math.max(acceptedMs ?? 0, ...times);
   if (atMs === 0) return undefined;
-  const rows = note?.acceptedMs === atMs ? note.acceptedRows : undefined;
+  const rows = noted?.acceptedMs === atMs ? noted.rows : undefined;
   return { atMs, counted: rows && { rows } };
 }

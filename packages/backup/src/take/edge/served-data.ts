@@ -1,4 +1,4 @@
-/** Reads what the continuity check needs from a running database. Its cost does not grow with the number of transferred rows. */
+/** Reads what the continuity check needs from a running database. It transfers no table. */
 import { observe, type Site } from "@ovnha/cluster";
 import { statusOf } from "@ovnha/cluster/internal/core";
 import { countTransaction, parseCounts } from "@ovnha/cluster/internal";
@@ -6,6 +6,7 @@ import { type Json, parseSchema } from "@ovnha/client/core";
 import { dataRowsOf } from "@ovnha/client/internal/core";
 import type { ServedData } from "../../catalogue/continuity.ts";
 import { globalTableOf } from "../../catalogue/identity.ts";
+import { isCompared } from "../../catalogue/row-loss.ts";
 import { BackupError } from "../../error.ts";
 import { chooseMembers } from "../choose-member.ts";
 import { isObject } from "../rows.ts";
@@ -65,7 +66,9 @@ async function readContent(
     nbCfg: typeof nbCfg === "number" ? nbCfg : undefined,
   };
   if (!countsRows) return global;
-  const matching = [...tables.keys()].map((name) => ({ table: name, where: dataRowsOf(name) }));
+  const matching = [...tables.keys()]
+    .filter((name) => isCompared(database, name))
+    .map((name) => ({ table: name, where: dataRowsOf(name) }));
   const counts = parseCounts(matching, await session.call("transact", countTransaction(database, matching)));
   const rows = counts && Object.fromEntries(matching.map((each, at) => [each.table, counts[at] ?? 0]));
   return { ...global, counted: rows && { rows } };
@@ -114,4 +117,15 @@ async function readRaftState(
     history: length === undefined ? undefined : { length, lacks },
     election: term === undefined || nextIndex === undefined ? undefined : { term, index: nextIndex - 1, atMs },
   };
+}
+
+/** Returns the number of rows in each table of a running database, or undefined if no current server can count them. */
+export async function countServedRows(
+  site: Site,
+  database: string,
+  clusterId: string | undefined,
+  signal: AbortSignal | undefined,
+): Promise<Readonly<Record<string, number>> | undefined> {
+  const request = { database, clusterId, transactions: [], countsRows: true, site, signal };
+  return (await readServedData(site, request).catch(() => undefined))?.counted?.rows;
 }

@@ -1,6 +1,6 @@
 /** Stores an acceptance in every place that remembers a cluster: saved state, the members, the backups and the disk guards. */
 import { existsSync } from "node:fs";
-import { noteAcceptance } from "@ovnha/backup/internal";
+import { countServedRows, noteAcceptance } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
 import {
   type DatabaseObservation,
@@ -100,10 +100,11 @@ async function storeOne(
   failures.push(...(await updateGuards(site, seen, kept, signal)));
   // The directory can be on another machine, whose backups then learn of the acceptance from the members or the keeper.
   const { backups } = site;
-  if (backups !== undefined && existsSync(backups))
-    await noteAcceptance(backups, { database, clusterId, acceptedMs: record.acceptedMs }).catch((error: Error) =>
-      failures.push(`cannot note the acceptance in ${backups} (${error.message}). Repeat the command as its owner`),
-    );
+  if (backups === undefined || !existsSync(backups)) return failures;
+  const rows = await countServedRows(site, database, clusterId, signal);
+  await noteAcceptance(backups, { database, clusterId, acceptedMs: record.acceptedMs, rows }).catch((error: Error) =>
+    failures.push(`cannot note the acceptance in ${backups} (${error.message}). Repeat the command as its owner`),
+  );
   return failures;
 }
 
