@@ -2,11 +2,9 @@
 import type { Advice } from "@ovnha/cluster/core";
 import { DATABASE_KEYS } from "@ovnha/cluster/internal/core";
 import { adviceOf, advised, ovnha, type Sentences } from "@ovnha/cluster/internal";
-import { plural } from "@ovnha/client/util/plural";
 import type { PlanFinding } from "../../plan/plan.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
-import { clientRows } from "../../survey/client-rows.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { backupWithLostEntries } from "../../survey/lost-entries.ts";
 import { timeText } from "./time-text.ts";
@@ -14,7 +12,7 @@ import { ask, type MemberRepair, manualRemedy } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { unusedFiles } from "./unused-files.ts";
 
-/** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
+/** Returns the losses that saved state or set-aside files show. The permission covers those that the backups show. */
 export function lostContent(situation: Situation): PlanFinding[] {
   const { judged, options, key, clusterId = "" } = situation;
   // ovn-northd recreates these rows as soon as the lock holder reads the site's Northbound.
@@ -25,23 +23,8 @@ export function lostContent(situation: Situation): PlanFinding[] {
     const remedy = advised(withBackup(manualRemedy(finding), backupWithLostEntries(situation)));
     return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, ...remedy }];
   }
-  if (options.accepted?.includes(clusterId) === true) return [];
-  const backup = options.backups?.find((one) => one.database === key && one.cid !== clusterId);
-  const rows = clientRows(key, backup?.rows ?? {});
-  if (options.rows?.[key]?.[clusterId] !== 0) return [];
-  if (backup === undefined || rows === 0) return key === "nb" ? unusedFiles(situation) : [];
-  const text = `the database is empty, but its newest backup has ${plural(rows, "row")} and a different cluster ID`;
-  const remedy = [
-    {
-      text: "if all disks were wiped, run {command}.",
-      command: ovnha("restore", backup.path, "--accept", "source-cluster", "--accept", "still-alive"),
-    },
-    {
-      text: "If the database is meant to be empty, run {command}",
-      command: ovnha("backup take", "--accept", "rows-lost"),
-    },
-  ];
-  return [{ code: "NOT_HEALTHY", text, ...advised(remedy) }];
+  const isEmpty = options.rows?.[key]?.[clusterId] === 0 && options.accepted?.includes(clusterId) !== true;
+  return isEmpty && key === "nb" ? unusedFiles(situation) : [];
 }
 
 /** Names the backup in the remedy's `restore` command. Without a file, that command would choose a backup from after the rollback. */
