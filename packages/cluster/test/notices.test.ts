@@ -170,6 +170,7 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ],
   ["warning backup-shrank", backups(backup(10, 0), backup(100, DAY_MS))],
   ["critical data-replaced", { doubts: [{ ...DOUBT, answer: "no" }] }],
+  ["critical data-missing", { doubts: [{ ...DOUBT, answer: "no", backupPath: "/backups/nb.db" }] }],
   ["warning identity-unknown", { doubts: [DOUBT] }],
   ["info identity-unknown", { doubts: [{ ...DOUBT, lacksKeys: true }] }],
   ["warning pods-rejected", { kubernetes: { podRejection: "exceeded quota" } }],

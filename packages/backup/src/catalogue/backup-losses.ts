@@ -53,13 +53,13 @@ function settlesDoubt({ manifest, endMs }: CatalogueEntry, doubted: Manifest): b
 }
 
 /** Returns one sentence for the loss, and one for each further table that it affects. */
-function describeLoss({ backup, reason, drops }: Discontinuity, { cluster }: Manifest): Loss[] {
+function describeLoss({ kind, backup, reason, drops }: Discontinuity, { cluster }: Manifest): Loss[] {
   const source = `the previous backup (${backup.manifest?.file.name})`;
   const losses = drops.map((drop): Loss => {
     const message = `${drop.table ?? "this backup"} ${describeDrop(drop, source)}`;
     return drop.table === undefined ? { message } : { table: drop.table, message };
   });
-  if (losses.length === 0) return [{ message: `this backup ${reason}` }];
+  if (kind === "rolled-back" || kind === "replaced") return [{ message: `this backup ${reason}` }, ...losses];
   if (backup.clusterId === cluster?.cid) return losses;
   const message = `the cluster ID has changed from ${backup.clusterId ?? "none"} to ${cluster?.cid ?? "none"}, so this may be a newly bootstrapped empty cluster`;
   return [...losses, { message }];

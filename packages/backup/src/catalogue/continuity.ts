@@ -61,10 +61,10 @@ export function checkContinuity({ served, backups, acceptance }: ContinuityEvide
   const acceptedMs = acceptance?.atMs ?? Number.NEGATIVE_INFINITY;
   const endedSince = recent.filter(({ endMs }) => endMs > acceptedMs);
   const begunSince = recent.filter(({ startMs }) => startMs > acceptedMs);
-  const loss =
-    findRollback(served, endedSince) ??
-    (previous === undefined ? findEmptiedFile(served, begunSince) : compareRows(served, previous, acceptance));
-  return loss ?? { answer: "yes" };
+  const rollback = findRollback(served, endedSince);
+  const rows = previous === undefined ? findEmptiedFile(served, begunSince) : compareRows(served, previous, acceptance);
+  if (rollback === undefined) return rows ?? { answer: "yes" };
+  return { ...rollback, drops: rows?.backup === rollback.backup ? rows.drops : [] };
 }
 
 /** Returns the backups that the check looks at: first the last verified full backup, and then the cluster's later ones of any kind. */

@@ -38,7 +38,8 @@ function historyOf(all: readonly Draft[]): CatalogueEntry[] {
     const content = { index, syncedBytes: FILE_BYTES, snapshotBytes: FILE_BYTES - Number(hasChanges), gaps: [] };
     const state = { format: "ovnha-stream", formatVersion: 1, startMs, currentMs, ...origin, ...content } as const;
     const entry = { ...continuousEntry({ path, state }), kind, trust };
-    const manifest = { set: { id: path }, file: { bytes: FILE_BYTES }, source: { mayBeOld: false } } as Manifest;
+    const rows: Manifest["rows"] = { T: 1 };
+    const manifest = { set: { id: path }, rows, file: { bytes: FILE_BYTES }, source: { mayBeOld: false } } as Manifest;
     return kind === "continuous" ? entry : { ...entry, state: undefined, covered: [], manifest };
   });
 }

@@ -97,10 +97,6 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
   const options = await optionsOf(flags, aside);
   const taken = await takeArchive(output, { ...options, env: terminal.environment });
   printTaken(aside, { ...taken, warnings: taken.warnings.map((text) => completeCommands(text, flags)) }, flags);
-  for (const { database, loss } of taken.backups.map(({ manifest }) => manifest))
-    if (loss !== undefined) print(aside, `problem: ${database} ${loss.reason}\n`);
-  if (taken.backups.some(({ manifest }) => manifest.loss !== undefined))
-    print(aside, "If that was intended, repeat the command with --accept rows-lost.\n");
   return exitOf(taken, taken.backups.filter(isUnsound), options, flags);
 }
 
@@ -204,6 +200,9 @@ function printTaken(
     if (!report.ok) for (const { message } of problems) terminal.err(`problem: ${message}\n`);
     if (report.manifest?.doubt === undefined) printLossRemedy({ out: terminal.err }, report);
   }
+  const unreported = reports.length === 0 ? backups.map(({ manifest }) => manifest).filter(({ loss }) => loss) : [];
+  for (const { database, loss } of unreported) terminal.err(`problem: ${database} ${loss?.reason}\n`);
+  if (unreported.length > 0) terminal.err("If that was intended, repeat the command with --accept rows-lost.\n");
   if (backups.some(({ manifest: { loss } }) => loss !== undefined && loss.kind !== "shrunk"))
     terminal.err(`To get the earlier data back:\n  ${completeCommand("ovnha recover", flags)}\n`);
   else if (backups.some(({ manifest }) => manifest.doubt !== undefined && manifest.identity !== "unknown"))

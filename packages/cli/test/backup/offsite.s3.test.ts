@@ -144,10 +144,11 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     expect(await exits(0, `backup list ${bucket.address}`)).toContain("MAY BE EMPTY");
     expect(await exits(2, "status")).toContain("does not continue the data in s3://");
 
-    // A writer that does not know the bucket verifies that cluster. If it is wiped too, it looks like a reinstallation.
+    // A writer that cannot read the bucket verifies that cluster. If it is wiped too, it looks like a reinstallation.
     const unaware = join(lab.folder, "unaware");
     rmSync(backups, { recursive: true });
-    await exits(0, `backup take --into ${unaware}`);
+    await exits(1, `backup take --into ${join(lab.folder, "aware")}`);
+    await exits(0, `backup take --into ${unaware}`, WRONG_KEY);
     cpSync(unaware, backups, { recursive: true });
     expect(await exits(0, "status")).toContain("identity-unknown");
     const { uploaded } = await uploadBackups(bucket, { from: unaware });

@@ -14,7 +14,7 @@ export type TimerSource = {
   readonly signal: AbortSignal;
 };
 
-type Reading = Pick<ClusterNote, "clusterId" | "electionTimerMs">;
+type Reading = Pick<ClusterNote, "clusterId" | "electionTimerMs"> & { readonly term?: number | undefined };
 
 /** The time between two lookups. A member on another host costs an ssh or kubectl process. */
 const REFRESH_MS = { local: 2_000, remote: 60_000 };
@@ -53,6 +53,11 @@ export class ElectionTimerLookup {
       void this.#firstAnswer.then(() => resolve(clearTimeout(limit)));
     });
     return this.#timerOf(clusterId);
+  }
+
+  /** Returns the Raft term that a member has reported so far. A backup records it, because a rollback shows in later elections. */
+  termOf(clusterId: string): number | undefined {
+    return this.#reported.find((reading) => reading.clusterId === clusterId && reading.term !== undefined)?.term;
   }
 
   #timerOf(clusterId: string): number | undefined {
@@ -103,5 +108,7 @@ async function askMember(member: MemberAccess, { database, signal }: TimerSource
   const [status] = seen.databases.flatMap(({ members }) => members).map(statusOf);
   if (status?.state !== "cluster member" || typeof status.clusterId !== "object")
     throw new Error(`${member.name} did not report the election timer of ${database}`);
-  return { clusterId: status.clusterId.uuid, electionTimerMs: status.electionTimer?.ms };
+  // A candidate that is cut off counts terms that its cluster never has.
+  const term = status.role === "candidate" ? undefined : status.term;
+  return { clusterId: status.clusterId.uuid, electionTimerMs: status.electionTimer?.ms, term };
 }

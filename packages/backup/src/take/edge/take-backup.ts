@@ -261,14 +261,14 @@ async function takeOne(
   return takeFromFile({ database, files, warning }, draft, { ...shared, accept, includeUncommitted });
 }
 
-/** Adds the election timer. If nothing reports it in time, the most recent backup of the same cluster supplies it. */
+/** Adds the election timer and the term. If nothing reports the timer in time, the most recent backup of the same cluster supplies it. */
 async function withTimer(taken: Taken, timer: ElectionTimerLookup | undefined, into: string): Promise<Taken> {
   const { database, cluster } = taken;
   if (cluster === undefined || cluster.electionTimerMs !== undefined) return taken;
   const electionTimerMs =
     (await timer?.within(TIMER_LOOKUP_MS, cluster.cid)) ??
     lastElectionTimerMs(await readableEntries([into], database), cluster.cid);
-  return { ...taken, cluster: { ...cluster, electionTimerMs } };
+  return { ...taken, cluster: { ...cluster, electionTimerMs, term: cluster.term ?? timer?.termOf(cluster.cid) } };
 }
 
 function warningsOf({ database, source, doubt }: Manifest): string[] {

@@ -11,6 +11,7 @@ import type { Evidence } from "../../survey/survey.ts";
 import type { StageOptions } from "../northbound-first.ts";
 import { orderDatabases, unlessPodsRejected, unlessSelfManaged } from "./between-databases.ts";
 import { copiesOf } from "./left-behind.ts";
+import { lostByStandalone } from "./lost-content.ts";
 import { diagnose, type Diagnosis, isUnclustered, isUnidentified, refuse } from "./diagnosis.ts";
 import { keepCluster, runningVoters } from "./keep-cluster.ts";
 import { isVoting } from "./member-repair.ts";
@@ -47,7 +48,8 @@ function chooseOutcome(diagnosis: Diagnosis): Outcome {
   const { leader, repairs, hasSecondCluster } = diagnosis;
   const unlistedLeader = askAboutUnlistedLeader(diagnosis);
 
-  if (isUnclustered(diagnosis)) return { kind: "not-clustered", questions: criticalFindings(diagnosis) };
+  if (isUnclustered(diagnosis))
+    return { kind: "not-clustered", questions: [...criticalFindings(diagnosis), ...lostByStandalone(diagnosis)] };
   if (isUnidentified(diagnosis)) return { kind: "undecided", questions: [askWhichCluster(diagnosis)] };
   // Starting the site's cluster would give clients two databases to write to.
   if (leader === undefined && hasSecondCluster) return { kind: "undecided", questions: questionsOf(repairs) };

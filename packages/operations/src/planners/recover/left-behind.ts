@@ -4,6 +4,7 @@ import { isSavedFile, type Outcome } from "../../steps/decision.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { type Copies, type Copy, copyOf, lastWriteOn, sizeOfData } from "../../survey/copies.ts";
+import { rollbackOf } from "../../survey/lost-entries.ts";
 import { lastIndexOf, type Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -83,21 +84,21 @@ function decidedMs({ key, database, clusterId, options: { history, hosts } }: Si
 }
 
 /**
- * Returns the backup whose data the source does not continue. A machine that has seen the loss itself reports it with more detail.
+ * Returns the backup whose data the source does not continue. If saved state or a member's file shows the loss, it has its own question.
  * A rebuild takes the furthest backup that is intact, so there only one that the cluster has since abandoned is left behind.
  */
 function backupAheadOfSource(situation: Diagnosis, isRebuild: boolean, source: Source, nowMs: number): Copy[] {
   const { key, database, options, lostRows } = situation;
-  if (lostRows.length > 0) return [];
+  if (lostRows.length > 0 || rollbackOf(situation) !== undefined) return [];
   const { clusterId } = source;
   const { acceptedMs } = options.history?.databases[database] ?? {};
-  const continuity =
-    (isRebuild ? undefined : options.continuity?.[key]) ??
-    checkContinuity({
-      served: { database, clusterId, atMs: nowMs, index: isRebuild ? undefined : source.index },
-      backups: options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId)?.recent ?? [],
-      acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs },
-    });
+  const ofServer = isRebuild ? undefined : options.continuity?.[key];
+  const ofFiles = checkContinuity({
+    served: { database, clusterId, atMs: nowMs, index: isRebuild ? undefined : source.index },
+    backups: options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId)?.recent ?? [],
+    acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs },
+  });
+  const continuity = ofServer?.answer === "no" ? ofServer : ofFiles;
   if (continuity.answer !== "no") return [];
   const { path, endMs: lastWriteMs, manifest } = continuity.backup;
   // Whatever the counts say, the backup has data that the source lacks.

@@ -27,6 +27,18 @@ export function lostContent(situation: Situation): PlanFinding[] {
   return isEmpty && key === "nb" ? unusedFiles(situation) : [];
 }
 
+/** A recovery cannot repair a standalone database, but must not call it fine if it lacks data that a backup has. */
+export function lostByStandalone({ key, options }: Situation): PlanFinding[] {
+  const continuity = options.continuity?.[key];
+  if (continuity?.answer !== "no") return [];
+  const restore = ovnha("restore", continuity.backup.path, "--accept", "still-alive");
+  const remedy = advised([
+    { text: "to return to that backup and discard all later writes, run {command}.", command: restore },
+    { text: "To keep the present data instead, run {command}", command: ovnha("accept") },
+  ]);
+  return [{ code: "NOT_HEALTHY", text: `the database ${continuity.reason}`, ...remedy }];
+}
+
 /** Names the backup in the remedy's `restore` command. Without a file, that command would choose a backup from after the rollback. */
 function withBackup(remedy: Sentences, backup: SourceFacts | undefined): Sentences {
   if (backup === undefined) return remedy;
