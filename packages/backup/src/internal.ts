@@ -35,6 +35,7 @@ export {
   compareIdentity,
   type FileIdentity,
   formatRemembered,
+  IDENTITY_PATH,
   parseRemembered,
   type Remembered,
   type RememberedFile,

@@ -2,6 +2,9 @@
 import { z } from "zod";
 import { BackupError } from "../error.ts";
 
+/** Where a member's identity is saved, unless the site says otherwise. A wipe of OVN's directories leaves it, and repairs reset it. */
+export const IDENTITY_PATH = "/var/lib/ovnha/identity.json";
+
 /** The member that a database file belongs to. */
 export interface FileIdentity {
   readonly database: string;
@@ -63,7 +66,7 @@ export function parseRemembered(text: string, path: string): Remembered {
     new BackupError("IDENTITY", `${path} ${what}`, {
       path,
       remedy:
-        "check that the database files belong to this member. Then delete the identity file, and run `ovnha backup check-dirs --remember`",
+        "check that the database files belong to this member. Then delete the identity file, and run `ovnha backup check-dirs`",
     });
   let json: unknown;
   try {
@@ -120,7 +123,7 @@ export function compareIdentity(
     return [{ change: "wiped", message, remedy: REJOIN, fatal: true }];
   }
   // A member that got its check from `protect` has no command `ovnha`.
-  const restored = `if a deliberate restore created this file, either delete ${identityPath} or repeat the check with --remember --accept new-identity. Otherwise ${REJOIN}`;
+  const restored = `if a deliberate restore created this file, run \`ovnha accept\` on a machine with the site file, or delete ${identityPath} here. Otherwise ${REJOIN}`;
   const findings: IdentityFinding[] = [];
   const find = (change: IdentityChange, message: string, remedy: string = restored, fatal = true): unknown =>
     findings.push({ change, message: `${before.path} ${message}`, remedy, fatal });

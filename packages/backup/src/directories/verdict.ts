@@ -271,7 +271,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       severity: "warn",
       path: identityPath,
       message: identityError,
-      remedy: `repair or delete ${identityPath}. Until then, this check detects only a missing or damaged database file. Before you delete the identity file, check that the database files belong to this member. To create a new one, run \`ovnha backup check-dirs --remember\``,
+      remedy: `repair or delete ${identityPath}. Until then, this check detects only a missing or damaged database file. Before you delete the identity file, check that the database files belong to this member. To create a new one, run \`ovnha backup check-dirs\``,
     });
   for (const file of facts.files) {
     const path = pathOf(file);
@@ -344,7 +344,8 @@ function unknown(
       },
     ];
   if (identityPath === undefined) return [];
-  const remedy = "if this is the correct database file, save its identity: `ovnha backup check-dirs --remember`";
+  const remedy =
+    "if this is the correct database file, save its identity: run `ovnha backup check-dirs` on this member";
   return [
     {
       code: "IDENTITY_UNKNOWN",

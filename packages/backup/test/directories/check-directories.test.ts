@@ -95,7 +95,7 @@ describe("a check of the folders of a member", () => {
       false,
       ["IDENTITY_CHANGED", "IDENTITY_CHANGED"],
     ]);
-    expect((await check({ site }))[2].findings[0]?.remedy).toContain(`delete ${site.identity} or`);
+    expect((await check({ site }))[2].findings[0]?.remedy).toContain(`delete ${site.identity} here`);
     expect((await check({ site, remember: true, replace: true }))[2].remembered).toBe(true);
     expect((await check({ site })).slice(0, 2)).toEqual([true, []]);
   });
@@ -149,7 +149,7 @@ describe("a check of the folders of a member", () => {
     const directories = site.profile.directories.map((rule) => ({ ...rule, persistent: true }));
     const persistent = { ...plain, profile: { ...site.profile, directories } };
     const [fit, codes, result] = await check({ site: persistent, moved: { [folder]: memory } });
-    expect([fit, codes]).toEqual([true, ["VOLATILE"]]);
+    expect([fit, codes]).toEqual([true, ["VOLATILE", "IDENTITY_UNKNOWN"]]);
     expect(result.findings[0]?.message).toContain("tmpfs");
     rmSync(join(memory, "ovnnb_db.db"));
     expect((await check({ site: persistent, moved: { [folder]: memory } }))[0]).toBe(false);

@@ -1,7 +1,7 @@
 # kubectl patch deployment ovn-central --namespace kube-system --patch-file check-dirs.patch.yaml
 # With this patch, a pod starts only if its data directory holds at least one of the member's own database files.
 # Applying the patch restarts the members one at a time.
-# If you replace a member's database files manually, delete /var/lib/ovnha/identity.json on its host.
+# If you replace a member's database files manually, run "ovnha accept", or delete /var/lib/ovnha/identity.json on its host.
 # Expect a warning that the check cannot see /etc/origin/openvswitch. Mounting that directory would prevent the pod
 # from starting on hosts where /etc is read-only, such as Talos.
 # If your Kube-OVN CNI file is not named 01-kube-ovn.conflist, change both occurrences below. Otherwise it is never restored.

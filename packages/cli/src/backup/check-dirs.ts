@@ -7,7 +7,6 @@ import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command.ts";
 import { databaseNamed } from "../site/members.ts";
 import { resolveSite } from "../site/site.ts";
-import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
@@ -30,18 +29,18 @@ type Flags = RiskFlags & {
 const HELP = `
 Run this in ExecStartPre or an init container to block an unsafe server start.
 Use --db to check one server, or --together if the servers share a unit or pod.
-Example: ovnha backup check-dirs --profile debian --db nb --remember \\
-           --identity /var/lib/ovnha/identity.json`;
+The IDs are saved in /var/lib/ovnha/identity.json, to detect a later wipe.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addRiskOption(command, "new-identity: with --remember, after a restore", ["new-identity"])
+  addRiskOption(command, "new-identity: like ovnha accept, for this guard only", ["new-identity"])
     .argument("[member]", "the member to check (default: this machine)")
     .option("--site <file>", "the site file")
     .option("--profile <name>", "platform, instead of a site file: debian, rpm, kube-ovn, …")
     .option("--db <names...>", "only these databases: nb, sb")
     .option("--together", "refuse only if none of the servers may start")
-    .option("--identity <file>", "the member's saved IDs, outside the checked directories")
-    .option("--remember", "write the identity file if the check passes")
+    .option("--identity <file>", "another file for the IDs, outside the checked directories")
+    .option("--remember", "save the IDs if the check passes (default on the member)")
+    .option("--no-remember", "do not save the IDs")
     .option("--moved <from=to>", "check directory TO in place of FROM (repeatable)", readMoved)
     .option("--refusal-code <n>", "exit code if the start is refused (default: 1)", readExitCode)
     .option("--json", "print JSON")
@@ -49,10 +48,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (member: string | undefined, flags: Flags) => {
       const found = await siteToCheck(flags, terminal);
       const site = flags.identity === undefined ? found : { ...found, identity: flags.identity };
-      if (flags.remember === true && site.identity === undefined)
-        throw new UsageError(
-          '--remember needs an identity file. Add --identity FILE, or set "identity" in the site file',
-        );
       const wanted = flags.db?.map((name) => databaseNamed(name, site));
       const result = await checkDirectories({
         site,
@@ -60,7 +55,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         databases: wanted && DATABASE_KEYS.filter((key) => wanted.includes(DATABASE_NAMES[key])),
         together: flags.together,
         moved: flags.moved,
-        remember: flags.remember,
+        remember: flags.remember ?? "if here",
         replace: flags.accept?.includes("new-identity"),
         signal: terminal.signal,
       });
@@ -99,7 +94,9 @@ function printResult(terminal: Terminal, result: CheckedDirectories, servers: st
   const line = ({ severity, code, message, remedy }: CheckFinding): string =>
     `${LABELS[severity]} ${code}: ${message}\n  remedy: ${remedy}\n`;
   const remembered = result.remembered ? " The member's identity was saved." : "";
-  const verdict = result.fit ? `the ${servers} may start.${remembered}` : `do NOT start the ${servers}.`;
+  // Without a saved identity, a wiped disk looks like a first boot.
+  const condition = result.findings.some(({ code }) => code === "FILE_MISSING") ? " only if this is a new member" : "";
+  const verdict = result.fit ? `the ${servers} may start${condition}.${remembered}` : `do NOT start the ${servers}.`;
   print(terminal, `${result.host}: ${verdict}\n`);
   // The findings describe the state before the identity was saved.
   const current = result.findings.filter(({ code }) => !(result.remembered && code === "IDENTITY_UNKNOWN"));

@@ -93,6 +93,8 @@ function printRefusal(terminal: Terminal, { blockers }: AcceptancePlan, flags: F
 function printAccepted(terminal: Terminal, plan: AcceptancePlan, failures: readonly string[], flags: Flags): void {
   print(terminal, failures.length === 0 ? "\nAccepted.\n" : "\nAccepted, but not everywhere.\n");
   for (const failure of failures) print(terminal, `Problem: ${failure}\n`);
+  for (const { database, starts } of plan.databases)
+    for (const { at, command } of starts) print(terminal, `To start ${database}, run on ${at}:\n  ${command}\n`);
   const [purpose, next] = plan.databases.some(({ needsRecovery }) => needsRecovery)
     ? ["To bring all members into service with this data", "ovnha recover"]
     : ["To back up this data", "ovnha backup take"];

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CheckedDirectories } from "@ovnha/backup";
 import { createCluster, createStandalone } from "@ovnha/dbfile";
@@ -56,6 +56,21 @@ describe("check-dirs", () => {
     const lose = (key: string): void => rmSync(join(folder, `ovn${key}_db.db`));
     return { check, lose, here, identity };
   }
+
+  test("saves the identity without a flag, and so tells a wipe from a first boot", async () => {
+    const { lose, here, identity } = await member("bare");
+    const check = (...flags: string[]) => run("backup", "check-dirs", "--profile", "debian", ...here, ...flags);
+    expect((await check("--no-remember")).code).toBe(0);
+    expect(existsSync(identity)).toBe(false);
+    expect((await check()).code).toBe(0);
+
+    for (const key of ["nb", "sb"]) lose(key);
+    expect(await check()).toMatchObject({ code: 1, out: expect.stringContaining("REFUSED WIPED") });
+
+    rmSync(identity);
+    expect(await check()).toMatchObject({ code: 0, out: expect.stringContaining("only if this is a new member") });
+    expect(existsSync(identity)).toBe(false);
+  });
 
   test("the unit of one database starts its server although the other file is lost", async () => {
     const { check, lose, here, identity } = await member("each");

@@ -25,7 +25,6 @@ test.each([
   [["restore", "/nowhere/x.db", "--site", site], 3, /\/nowhere\/x\.db does not exist\. Check the path/],
   [["restore", "x.db", "--resume", "/tmp"], 64, /--resume.*--undo.*--status/],
   [["restore", "--site", site], 64, /no backup directory/],
-  [["backup", "check-dirs", "--profile", "debian", "--remember"], 64, /--remember .*--identity FILE/],
   [["gate", "b", "--site", site, "--", "true"], 125, /b/],
   [["gate", "--wrong", "--", "true"], 125, /--wrong/],
   [["replace", "a", "--db", "sb", "--site", site], 64, /sb/],

@@ -291,7 +291,11 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
     })
     .optional()
     .describe("how much history the continuous backup keeps"),
-  identity: absolute.optional().describe("the file in which `ovnha backup check-dirs` records a member's identity"),
+  identity: absolute
+    .optional()
+    .describe(
+      "the file in which `ovnha backup check-dirs` records a member's identity. Default: `/var/lib/ovnha/identity.json`",
+    ),
   keeper: z
     .strictObject({
       may: z

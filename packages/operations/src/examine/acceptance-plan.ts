@@ -23,8 +23,10 @@ export type AcceptedDatabase = {
   readonly givenUp: readonly ComparedData[];
   /** The members whose cluster is unknown. Their guards are not updated, and a recovery asks before it discards their data. */
   readonly unread: readonly string[];
-  /** A server is down, or a member lacks the accepted cluster. An acceptance starts and stops nothing. */
+  /** A server of the cluster is down, or a member lacks it. An acceptance starts and stops nothing. */
   readonly needsRecovery: boolean;
+  /** A recovery skips a standalone database, so its stopped servers need these shell commands, each on the machine `at`. */
+  readonly starts: readonly { readonly at: string; readonly command: string }[];
 };
 
 export type AcceptancePlan = {

@@ -1,10 +1,10 @@
 /** Decides what `protect` installs. Each step enables its units last, so the next run repeats a step that was interrupted. */
+import { IDENTITY_PATH } from "@ovnha/backup/internal";
 import { type Binary, binaryObstacle } from "./binary.ts";
 import type { Observation, Verdict } from "@ovnha/cluster/core";
 import { baseName, DATABASE_OF, serverRowOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { localTlsError, parseSite } from "@ovnha/cluster/internal";
 import { stopMarkerIn, streamDirectoryIn } from "../examine/continuous-backup.ts";
-import { IDENTITY_PATH } from "../survey/facts.ts";
 import {
   AWAIT_STREAMS,
   AWAIT_UNIT,

@@ -1,7 +1,7 @@
 /** Decides what `protect --undo` removes: only files that `protect` wrote, and that nothing else needs. */
+import { IDENTITY_PATH } from "@ovnha/backup/internal";
 import { baseName, DATABASE_KEYS } from "@ovnha/cluster/internal/core";
 import { stopMarkerIn } from "../examine/continuous-backup.ts";
-import { IDENTITY_PATH } from "../survey/facts.ts";
 import { MARK_STOPPED, REMOVE, removeUnits, script } from "./host-scripts.ts";
 import { BACKUPS_LINE, joinPlans, type ProtectedHost, type ProtectionFacts } from "./plan.ts";
 import type { ProtectionPlan } from "./types.ts";

@@ -1,6 +1,6 @@
 /** The units that `protect` installs. Their texts are the shipped files, with the paths and the units of one site. */
+import { IDENTITY_PATH } from "@ovnha/backup/internal";
 import { baseName, folderOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
-import { IDENTITY_PATH } from "../survey/facts.ts";
 
 export const UNIT_FOLDER = "/etc/systemd/system";
 /**

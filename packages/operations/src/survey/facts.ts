@@ -5,9 +5,6 @@ import type { HostFile, RememberedFile } from "@ovnha/backup/internal";
 import type { ConfiguredServer, ServerFacts } from "../plan/server.ts";
 import type { ServerSettings } from "../plan/server-settings.ts";
 
-/** Where `backup check-dirs` remembers which member a host has, if the site does not say otherwise. */
-export const IDENTITY_PATH = "/var/lib/ovnha/identity.json";
-
 /** Databases whose servers stop too when those of `databases` are stopped: some platforms run both in one pod. */
 export function stoppedWith(members: readonly SiteMember[], databases: readonly DatabaseKey[]): DatabaseKey[] {
   const stopText = (member: SiteMember, key: DatabaseKey): string => JSON.stringify(member.databases[key].stop);

@@ -11,7 +11,7 @@ import type { PlanRecord } from "../plan/record.ts";
 import { clustersOf } from "./clusters.ts";
 import { type Copy, copyOf, hasLeader, hasRecordedConsent, sizeOfData } from "./copies.ts";
 import { fileEvidence, savedFiles } from "./file-evidence.ts";
-import type { Acceptance } from "./identity-records.ts";
+import { type Acceptance, standaloneAcceptedMs } from "./identity-records.ts";
 import type { Lineage } from "./lineage.ts";
 import { unpermittedCopies } from "./permission.ts";
 import { recordedEvidence } from "./recorded-evidence.ts";
@@ -74,6 +74,8 @@ export function identify(databases: readonly SurveyedDatabase[], nowMs: number):
 }
 
 function evidenceOf({ key, seen, servers, lineage, options, abandoned }: SurveyedDatabase): DatabaseEvidence {
+  // An operator has chosen the standalone database over every cluster that the backups and records know.
+  if (standaloneAcceptedMs(seen) !== undefined) return { clusters: [] };
   const { expected, history, hosts, accepted = [] } = options;
   const present = new Set(clustersOf(servers).keys());
   const known: KnownCluster = history?.databases[DATABASE_NAMES[key]] ?? {};

@@ -16,7 +16,7 @@ import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { replaceFile } from "@ovnha/client/util/edge/files";
-import { formatRemembered, parseRemembered, type Remembered, type RememberedFile } from "../identity.ts";
+import { formatRemembered, IDENTITY_PATH, parseRemembered, type Remembered, type RememberedFile } from "../identity.ts";
 import { type Mount, mountOf, parseMounts } from "../mounts.ts";
 import {
   type CheckFacts,
@@ -31,7 +31,7 @@ import { type Inspector, localInspector, remoteInspector } from "./inspector.ts"
 import { inspectRam } from "./ram.ts";
 
 export interface CheckDirectoriesOptions {
-  /** Names the folders and files of the members, and with `identity` the file that remembers who a member is. */
+  /** Names the members' directories and files. Its `identity` is the file with the saved IDs. Default: `/var/lib/ovnha/identity.json`. */
   readonly site: Site;
   /** The member to check, on its own host. Default: the member that runs on this machine. */
   readonly member?: string | undefined;
@@ -41,8 +41,11 @@ export interface CheckDirectoriesOptions {
   readonly together?: boolean | undefined;
   /** Other places of folders, such as `{ "/etc/origin": "/host/etc/origin" }` for mounts in a container. */
   readonly moved?: Readonly<Record<string, string>> | undefined;
-  /** Writes the identity of the member if its servers may start. Only on the host itself. */
-  readonly remember?: boolean | undefined;
+  /**
+   * Writes the identity of the member if its servers may start. That works only on the host itself, so `true` throws for another
+   * host. `"if here"` skips it there, and also on a machine without a database file.
+   */
+  readonly remember?: boolean | "if here" | undefined;
   /** With `remember`: writes it although the identity has changed, such as after a restore. */
   readonly replace?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -95,7 +98,7 @@ export async function checkMember(
     placesOf(site, { ...member, serves }, inspector.isHere, options.moved ?? {});
   const { rules, layouts } = placesFor(keys);
   const mounts = parseMounts((await inspector.text("/proc/self/mountinfo")) ?? "");
-  const { identity } = site;
+  const { identity = IDENTITY_PATH } = site;
   const databaseFiles = await Promise.all(layouts.map(({ file }) => inspectFile(inspector, file, mounts)));
   const facts: CheckFacts = {
     host: inspector.host,
@@ -105,8 +108,8 @@ export async function checkMember(
       (found) => found ?? [],
     ),
     ...(await inspectIdentity(inspector, identity)),
-    identityPath: identity === undefined ? undefined : resolve(identity),
-    identityInRam: identity === undefined ? undefined : await inspectRam(inspector, identity),
+    identityPath: resolve(identity),
+    identityInRam: await inspectRam(inspector, identity),
   };
   // A question that was canceled must not count as "does not exist".
   if (signal?.aborted === true)
@@ -125,7 +128,9 @@ export async function checkMember(
   const learned = keys.filter((key) => refusalsOf(key).every(({ code }) => isReplaced && IDENTITY_CODES.has(code)));
   // An unreadable identity file stays: it is the only sign that a missing database once existed.
   const isAllowed = facts.identityError === undefined && (isExcused || learned.length === keys.length);
-  if (identity === undefined || options.remember !== true || !isAllowed) return { ...verdict, remembered: false };
+  const isMemberHere = inspector.isHere && (isReplaced || databaseFiles.some(({ state }) => state === "present"));
+  const isWanted = options.remember === "if here" ? isMemberHere : options.remember === true;
+  if (!isWanted || !isAllowed) return { ...verdict, remembered: false };
   const path = resolve(identity);
   const files = facts.files.filter((_, index) => learned.some((key) => key === keys[index]));
   // A repair removes the IDs of both databases, and only the check of the repaired one runs again. So it also learns the other one.
@@ -291,10 +296,10 @@ async function stalePid(inspector: Inspector, path: string): Promise<StalePid | 
 
 async function inspectIdentity(
   inspector: Inspector,
-  path: string | undefined,
+  path: string,
 ): Promise<Pick<CheckFacts, "remembered" | "identityError">> {
   try {
-    return { remembered: path === undefined ? undefined : await readRemembered(inspector, path) };
+    return { remembered: await readRemembered(inspector, path) };
   } catch (error) {
     return { remembered: undefined, identityError: error instanceof BackupError ? error.reason : reasonOf(error) };
   }

@@ -1,9 +1,11 @@
 /** Compares the cluster that an operator wants to accept with the other clusters on the members, and with the last backups. */
 import { namesIn, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
 import type { DatabaseObservation } from "@ovnha/cluster/core";
-import { DATABASE_NAMES, diskOf, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
+import { DATABASE_KEYS, DATABASE_NAMES, diskOf, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { countDataRows } from "@ovnha/dbfile/internal";
 import type { PresentCluster, Selection } from "../../memory/acceptance.ts";
+import { memberOf } from "../../plan/site.ts";
+import { commandText } from "../../plan/text.ts";
 import { withMemberFile } from "../../survey/edge/member-file.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { difference } from "../../survey/edge/unique-rows.ts";
@@ -32,10 +34,20 @@ export async function compareAccepted(
   const givenUp = sides
     .map(({ data, names }) => ({ ...data, missingRows: names && own.names && difference(names, own.names) }))
     .filter((side) => side.backup === undefined || side.clusterId !== kept.clusterId || hasMore(side, own.data));
-  const needsRecovery = raftMembersOf(seen).some(
-    (member) => !kept.members.includes(member.member) || serverRowOf(member)?.connected !== true,
-  );
-  return { database, kept: own.data, givenUp, unread, needsRecovery };
+  const unserved = raftMembersOf(seen)
+    .filter((member) => !kept.members.includes(member.member) || serverRowOf(member)?.connected !== true)
+    .map(({ member }) => member);
+  const isClustered = kept.clusterId !== undefined;
+  const stopped = isClustered ? [] : unserved.filter((name) => kept.members.includes(name));
+  const starts = stopped.flatMap((name) => startCommands(site, database, name));
+  return { database, kept: own.data, givenUp, unread, needsRecovery: isClustered && unserved.length > 0, starts };
+}
+
+function startCommands(site: Site, database: string, name: string): AcceptedDatabase["starts"] {
+  const key = DATABASE_KEYS.find((each) => DATABASE_NAMES[each] === database);
+  const commands = (key && memberOf(site, name)?.databases[key].start) ?? [];
+  const at = site.profile.commandsAt === "member" ? name : "this machine";
+  return commands.map((command) => ({ at, command: commandText(command) }));
 }
 
 /** A cluster's own backup is worth showing only if the cluster has lost something since. */

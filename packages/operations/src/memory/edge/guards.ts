@@ -1,11 +1,10 @@
 /** Lets the members' disk guards admit the files of an accepted cluster. */
-import { formatRemembered, type Host } from "@ovnha/backup/internal";
+import { formatRemembered, type Host, IDENTITY_PATH } from "@ovnha/backup/internal";
 import type { DatabaseObservation } from "@ovnha/cluster/core";
 import { DATABASE_KEYS, DATABASE_NAMES, diskOf, type Site } from "@ovnha/cluster/internal/core";
 import { memberOf } from "../../plan/site.ts";
 import { readGuard } from "../../survey/edge/guard.ts";
 import { placesOf } from "../../survey/edge/places.ts";
-import { IDENTITY_PATH } from "../../survey/facts.ts";
 import { admitting, guardedFile, guardRefusal } from "../../survey/guard.ts";
 import { raftMembersOf } from "../../survey/raft-members.ts";
 import type { PresentCluster } from "../acceptance.ts";

@@ -1,5 +1,5 @@
 /** Keeps a recovery from starting a server that the disk guard would block. */
-import { ovnha } from "@ovnha/cluster/internal";
+import { joinSentences, ovnha } from "@ovnha/cluster/internal";
 import { hostFacts } from "../../survey/facts.ts";
 import { type GuardRefusal, guardRefusal } from "../../survey/guard.ts";
 import type { Server } from "../../survey/server.ts";
@@ -16,13 +16,12 @@ export function requireGuard(situation: Situation, repair: MemberRepair): Member
   const { server, kind } = repair;
   const refusal = kind === "start" ? refusalOf(situation, server) : undefined;
   if (refusal === undefined || refusal.isOutdated) return repair;
-  const remedy = [
-    {
-      text: "if this cluster has the right data, run {command}, which updates the guard.",
-      command: ovnha("accept", situation.clusterId?.slice(0, 8) ?? "CLUSTER"),
-    },
-    { text: "Otherwise, run {command}", command: ovnha("restore", "BACKUP"), needs: "earlier-steps" as const },
-  ];
+  const accept = {
+    text: "if this cluster has the right data, update the guard with {command}",
+    command: ovnha("accept", situation.clusterId?.slice(0, 8) ?? "CLUSTER"),
+  };
+  const restore = { text: "Otherwise, run {command}", command: ovnha("restore", "BACKUP") };
+  const remedy = situation.leader === undefined ? joinSentences(accept, restore) : accept;
   const detail = `the disk guard blocks the start: ${refusal.message}`;
   return ask(server, "blocked by the disk guard", "CANNOT_START", remedy, detail);
 }

@@ -3,7 +3,7 @@ import { plural } from "@ovnha/client/util/plural";
 import { requireStart } from "./member-repair.ts";
 import type { Advice } from "@ovnha/cluster/core";
 import { HERE } from "@ovnha/cluster/internal/core";
-import { adviceOf, advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
+import { adviceOf, advised, joinSentences, ovnha, recommends } from "@ovnha/cluster/internal";
 import { tooFewServers } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
@@ -87,6 +87,7 @@ function groupMembers(diagnosis: Diagnosis, { source, lastIndex }: Chosen): Memb
 /** A host that takes long to repair need not delay the quorum. */
 function offerToLeaveOut(repair: MemberRepair): MemberRepair {
   if (repair.kind !== "needs-operator" || repair.question.code !== "CANNOT_START") return repair;
+  if (recommends(repair.question, "accept")) return repair;
   const remedy = joinSentences(adviceOf(repair.question), "To rebuild without such a member, add --stopped MEMBER");
   return { ...repair, question: { ...repair.question, ...advised(remedy) } };
 }

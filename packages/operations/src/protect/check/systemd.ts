@@ -1,4 +1,5 @@
 /** What systemd says of the services and the disk guards. */
+import { parseRemembered, type RememberedFile } from "@ovnha/backup/internal";
 import type { Observation } from "@ovnha/cluster/core";
 import { baseName, HERE, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { hasRuntime } from "../host-scripts.ts";
@@ -79,6 +80,11 @@ export function guardStatus(
     return failure === undefined ? undefined : { state: "not-found", text: failure };
 
   const readable = members.filter((host) => host.isRoot && fits(host));
+  const blocking = readable.filter((host) => !isUnarmed(site, host) && remembersOtherCluster(host, observation));
+  if (blocking.length > 0)
+    return failing(
+      `The disk guard on ${blocking.map(placeOf).join(", ")} remembers another cluster, and will block the next start. If the running cluster has the right data, run \`ovnha accept\`.`,
+    );
   const unarmed = members.filter(
     (host) => isUnarmed(site, host) || (readable.includes(host) && !knowsRunningServers(host, observation)),
   );
@@ -92,6 +98,24 @@ export function guardStatus(
   if (unread === undefined) return working(`on ${members.map(placeOf).join(", ")}`);
   const reason = unread.isRoot ? "a server is not running in its usual systemd unit" : "that needs root access";
   return unknown(`Cannot check the disk guard on ${unread.name}, because ${reason}.`);
+}
+
+function remembersOtherCluster({ name, member, identity }: ProtectedHost, { databases }: Observation): boolean {
+  const paths = member?.serves.map((key) => member.databases[key].file) ?? [];
+  return savedFiles(identity).some(({ path, database, cid }) => {
+    const seen = databases.find((each) => each.database === database)?.members.find((each) => each.member === name);
+    const runningId = seen && serverRowOf(seen)?.cid;
+    return paths.includes(path) && cid !== undefined && runningId !== undefined && runningId !== cid;
+  });
+}
+
+/** A guard with an invalid identity file compares no IDs. */
+function savedFiles(identity: string): readonly RememberedFile[] {
+  try {
+    return parseRemembered(identity, "the identity file").files;
+  } catch {
+    return [];
+  }
 }
 
 function knowsRunningServers({ name, identity }: ProtectedHost, { databases }: Observation): boolean {

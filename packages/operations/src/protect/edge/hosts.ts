@@ -1,9 +1,8 @@
 /** Reads what is installed on this machine and on the members. */
-import { Host } from "@ovnha/backup/internal";
+import { Host, IDENTITY_PATH } from "@ovnha/backup/internal";
 import { hostRunners } from "@ovnha/cluster/internal";
 import { HERE, runnerAt, type Site } from "@ovnha/cluster/internal/core";
 import { RunnerError } from "@ovnha/runner";
-import { IDENTITY_PATH } from "../../survey/facts.ts";
 import { readHostState, SURVEY_SCRIPT } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
 

@@ -7,7 +7,7 @@ import { checkDirectories } from "@ovnha/backup";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import { withRemedy } from "@ovnha/client/util/with-remedy";
-import { KEY_FILE, KEY_FILE_VARIABLE } from "@ovnha/backup/internal";
+import { KEY_FILE, KEY_FILE_VARIABLE, IDENTITY_PATH } from "@ovnha/backup/internal";
 import { type ClusterDoubt, doubtText } from "@ovnha/cluster/internal";
 import { findClusterDoubts } from "../../memory/edge/identity.ts";
 import { examine } from "../../examine/edge/examine.ts";
@@ -17,7 +17,6 @@ import { stateFolder } from "../../memory/edge/state-files.ts";
 import { PlanError } from "../../plan/error.ts";
 import { commandText } from "../../plan/text.ts";
 import { checkOptions } from "../../safety.ts";
-import { IDENTITY_PATH } from "../../survey/facts.ts";
 import { joinPlans, planInstall, type ProtectedHost, serverIdsOf } from "../plan.ts";
 import type { ProtectionPlan, ProtectionStep } from "../types.ts";
 import { planUndo } from "../undo.ts";
@@ -159,9 +158,9 @@ function obstaclesOf({ name, machine, isRoot, isHere }: ProtectedHost): string[]
 async function askGuard(site: Site, host: ProtectedHost, signal: AbortSignal | undefined): Promise<string[]> {
   if (host.member === undefined || guardOf(site, host.member, host.active) === undefined) return [];
   const identity = site.identity ?? IDENTITY_PATH;
-  const { findings } = await checkDirectories({ site: { ...site, identity }, member: host.name, signal });
+  const { findings } = await checkDirectories({ site, member: host.name, signal });
   // The member may not have ovnha yet, which the usual remedy needs.
-  const forget = `if the running server is the correct one, delete ${identity} on ${host.name}`;
+  const forget = "if the running server is the correct one, run `ovnha accept`";
   return findings
     .filter(({ severity, path, code }) => severity === "refuse" || (path === identity && code !== "VOLATILE"))
     .map(

@@ -1,13 +1,12 @@
 /** What is not protected yet, as far as this machine can know. It is information, and no part of the health. */
 import { resolve } from "node:path";
-import { findRamFileSystem } from "@ovnha/backup/internal";
+import { findRamFileSystem, IDENTITY_PATH } from "@ovnha/backup/internal";
 import { hostRunners, KEEPER_RIGHTS, kubectlGet, parseChartDeployment } from "@ovnha/cluster/internal";
 import { databasesOf, runnerAt, type Site } from "@ovnha/cluster/internal/core";
 import { expectsContinuousBackup } from "../../examine/edge/backups.ts";
 import { storageWarnings } from "../../memory/edge/ram.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { mayDo } from "../../keeper/limits.ts";
-import { IDENTITY_PATH } from "../../survey/facts.ts";
 import type { ChartSurvey } from "../check/edge/on-kubernetes.ts";
 import { cannotRead } from "../check/edge/service-files.ts";
 import { type HostSurvey, isUnarmed, runs, unitStatus } from "../check/systemd.ts";

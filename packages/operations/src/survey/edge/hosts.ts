@@ -2,7 +2,7 @@
 import { podStartObstacle, readStartObstacle } from "./start-obstacle.ts";
 import { randomBytes, randomUUID } from "node:crypto";
 import { dirname, resolve } from "node:path";
-import type { Host } from "@ovnha/backup/internal";
+import { type Host, IDENTITY_PATH } from "@ovnha/backup/internal";
 import { BackupError } from "@ovnha/backup";
 import { PlanError } from "../../plan/error.ts";
 import type { Observation } from "@ovnha/cluster/core";
@@ -14,7 +14,6 @@ import { isNear } from "./servers.ts";
 import { serverRef } from "../../plan/server.ts";
 import {
   hostFacts,
-  IDENTITY_PATH,
   type MemberDatabaseFacts,
   type MemberFacts,
   type RestoreFacts,

@@ -1,11 +1,13 @@
 /** Trials of the disk guard's rule: it blocks a start only when starting would be worse. */
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Host } from "../host.ts";
 import type { Lab } from "../lab.ts";
 import type { Trial } from "./trial.ts";
 
 const DATA_DIRECTORY = "/var/lib/ovn";
+const IDENTITY_FILE = "/var/lib/ovnha/identity.json";
 
 /** Moves the databases to a disk with blocks reserved for root. The lab's usual disks have none. */
 async function addRootReserve(lab: Lab, host: Host): Promise<void> {
@@ -44,7 +46,35 @@ async function rebootWithFullDisks(lab: Lab): Promise<void> {
   await lab.operator.must("recover", "--yes");
 }
 
+/** Gives each guard the ID of another Northbound cluster, as after a manual rebuild while the guards could not run. */
+async function outdateGuards(lab: Lab): Promise<void> {
+  const clusterId = (await lab.server("m1", "nb").row())?.cid;
+  for (const host of lab.members) await host.run("sed", "-i", `s/${clusterId}/${randomUUID()}/`, IDENTITY_FILE);
+}
+
+async function acceptBlockedCluster(lab: Lab): Promise<void> {
+  const { operator } = lab;
+  const blocked = await operator.ovnha(["recover", "--yes"]);
+  assert.equal(blocked.code, 1);
+  const clusterId = /`ovnha accept (\w+)`/.exec(blocked.output)?.[1];
+  assert.ok(clusterId, "recover does not say how to pass the guard");
+  await operator.must("accept", clusterId, "--yes");
+  await operator.must("recover", "--yes");
+}
+
 export const DISK_GUARD_TRIALS: Readonly<Record<string, Trial>> = {
+  "guard-accept": {
+    about: "after protect, the guards remember another Northbound, whose servers stop; accept lets recover start them",
+    user: "ops",
+    async damage(lab) {
+      await lab.operator.must("protect", "--yes");
+      await outdateGuards(lab);
+      const { output } = await lab.operator.ovnha(["protect", "--check"]);
+      assert.match(output, /`ovnha accept`/);
+      for (const server of lab.servers("nb")) await server.service("stop");
+    },
+    act: acceptBlockedCluster,
+  },
   "guard-reserved-space": {
     about: "after protect, only root's reserve is free on m2 and m3; both reboot, and recover starts a server there",
     losesNoPacket: true,
