@@ -17,7 +17,7 @@ export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
 export type { FreshBackup } from "./execute/edge/context.ts";
 export { execute } from "./execute/edge/execute.ts";
 export { rehearseInSurvey } from "./execute/edge/rehearse-survey.ts";
-export type { Result } from "./execute/edge/result.ts";
+export type { OldSchema, Result } from "./execute/edge/result.ts";
 export type { ExecuteOptions, Progress } from "./execute/edge/run.ts";
 export { podDangers } from "./execute/gate/edge/hosts.ts";
 export { type Passage, passGate, type PassOptions } from "./execute/gate/edge/pass.ts";

@@ -15,6 +15,7 @@ import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { printNeutronSync } from "./neutron.ts";
+import { printConversion } from "./old-schemas.ts";
 import { rehearsed } from "./rehearsed.ts";
 
 export type ChangeFlags = SiteFlags & ConfirmFlags & { readonly json?: boolean };
@@ -186,7 +187,8 @@ function printResult(
   switch (result.outcome) {
     case "done":
       printDone(terminal, plan, result, site, flags);
-      return printNeutronSync(terminal, plan.warnings);
+      printNeutronSync(terminal, plan.warnings);
+      return printConversion(terminal, result, flags);
     case "undone":
       return say("Undone: the previous database files are back in place.");
     case "declined":
@@ -208,7 +210,7 @@ function printResult(
         print(terminal, `To resume:\n  ovnha restore --resume ${quoted(workFolder)}\n`);
       if (result.canUndo !== false)
         print(terminal, `To undo all changes:\n  ${undoCommand(workFolder, result.canUndo)}\n`);
-      if (isHalfDone(plan, result.state))
+      if (isHalfDone(plan, result.state) && plan.standalone === undefined)
         print(
           terminal,
           `To recover from the most recent database files (works from any machine):\n  ovnha recover${siteArguments(flags)}\n`,
@@ -248,7 +250,11 @@ function printDone(
   }
   if (workFolder === undefined) return;
   const withOldFiles = members.flatMap(({ name, hadFiles }) => (hadFiles ? name : [])).join(", ");
-  if (kind !== "replace")
+  if (plan.standalone !== undefined)
+    say(
+      `Keep the directory ${asideName(site, id)} on the member for as long as you may need the writes that only the old files have.`,
+    );
+  else if (kind !== "replace")
     say(
       `Keep the directory ${asideName(site, id)} on each member until you have a verified backup of the new cluster. Keep it longer if you may need writes that only the old cluster had.`,
     );

@@ -15,6 +15,7 @@ import type { RecoveryFlags } from "./recover-facts.ts";
 import type { StageFlags } from "./restore-parts.ts";
 import { count, duration, print } from "../terminal/text.ts";
 import { printNeutronSync } from "./neutron.ts";
+import { printConversion } from "./old-schemas.ts";
 
 type Examined = Pick<Examination, "causes" | "notices">;
 
@@ -206,11 +207,13 @@ export function printEnd(
     say(
       "A rebuilt cluster has a new cluster ID. Update expected.clusterIds in the site file with the IDs from `ovnha status`.",
     );
-  if (plan.questions.length === 0 && result.shortfalls === undefined) say("Recovered.");
+  if (plan.questions.length === 0 && result.shortfalls === undefined)
+    say(result.oldSchemas === undefined ? "Recovered." : "The data is back, but with an older schema.");
   printNeutronSync(terminal, plan.warnings);
   if (plan.rebuilt.length > 0 && plan.questions.every(({ code }) => code === "LEFT_OUT"))
     terminal.out(backupAdvice(site, flags));
   else if (plan.questions.length === 0) printStatusCommand(terminal, flags);
+  printConversion(terminal, result, flags);
   printQuestions(terminal, plan.questions, flags);
 }
 

@@ -32,14 +32,19 @@ export class SourcesAt implements Disposable {
     const { terminal } = this.#inputs;
     const known = await memoryOf(this.#site, terminal).recall();
     const options = { ...known, atMs: this.#atMs, folder: this.#folder, path, signal: terminal.signal };
-    const { place, lastWriteMs, warnings, ...source } = await this.#find(options).finally(terminal.progress.clear);
+    const {
+      place,
+      lastWriteMs,
+      warnings: _warnings,
+      ...source
+    } = await this.#find(options).finally(terminal.progress.clear);
     const text =
       source.endsEarly !== undefined
         ? `${source.databaseName} as of ${dateText(lastWriteMs)}, from ${place}`
         : `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place} (last write: ${dateText(lastWriteMs)})`;
     print(
       { ...terminal, out: terminal.err },
-      `Found ${text}.\nRestoring it discards all later writes. To restore single rows instead, use \`ovnha undelete${siteArguments(this.#flags)}\`.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
+      `Found ${text}.\nRestoring it discards all later writes. To restore single rows instead, use \`ovnha undelete${siteArguments(this.#flags)}\`.\n`,
     );
     return source;
   }

@@ -300,10 +300,12 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const survey = await surveySite(site, { hostsOnly: true, signal });
   const options = { state, undo, signal, variationsMax } as const;
   const [harm] = (await rehearseInSurvey<Plan>({ ...plan, blockers: [] }, site, survey, options)).blockers;
-  if (harm !== undefined)
-    throw new PlanError("REFUSED", harm.text, {
-      remedy: `to repair the cluster from its current state, run \`ovnha recover${siteArguments(target)}\``,
-    });
+  if (harm !== undefined) {
+    const repair = `to repair the cluster from its current state, run \`ovnha recover${siteArguments(target)}\``;
+    // A recovery does not start or repair a standalone server.
+    const isStandalone = plan.standalone !== undefined || harm.code === "NOT_CLUSTERED";
+    throw new PlanError("REFUSED", harm.text, { remedy: isStandalone ? harm.remedy : repair });
+  }
   const declined = await confirm(terminal, flags, isUndo ? "Undo the completed steps?" : "Continue?", show);
   if (declined !== undefined) {
     print();

@@ -139,7 +139,8 @@ describe("a folder and its archives", { timeout: 120_000 }, () => {
     const folder = copyOfBackups();
     await harm(join(folder, newest(1)));
     const { restore, rehearse, verify } = await alike(folder, [form]);
-    expect([restore.code, rehearse.code, verify.code]).toEqual([0, 1, what.includes("kill") ? 0 : 1]);
+    expect([restore.code, rehearse.code, verify.code]).toEqual([1, 1, what.includes("kill") ? 0 : 1]);
+    expect(restore.text).toContain("--accept source-damaged");
     for (const { text } of [restore, rehearse]) {
       expect(text).toContain(`PLACE/${newest(0)}: the OVN_Southbound backup`);
       expect(text).toContain(newest(1));

@@ -24,6 +24,8 @@ export interface KubeOvnMasters {
   readonly isRollingOut?: boolean | undefined;
   /** An image of ovn-central whose tag shows no version, so that its leader checker may be one that deletes files. */
   readonly unknownImage?: string | undefined;
+  /** What the start script creates where it finds no database file. Undefined if that depends on an unknown version. */
+  readonly onEmptyDisk?: "cluster" | "standalone" | undefined;
 }
 
 /** Returns the labelled nodes that `NODE_IPS` does not list. The scheduler may put a database pod there, but it cannot start. */

@@ -2,7 +2,7 @@
 import type { Site } from "@ovnha/cluster/internal/core";
 import type { Plan } from "./plan.ts";
 import { hasBegun, type PlanState } from "./progress.ts";
-import { isHalfDone } from "./unfinished.ts";
+import { isHalfDone, resumeCommand } from "./unfinished.ts";
 
 /** Returns a sentence for each such thing, and then one that says how to release them. Empty if there is none. */
 export function leftBehind(plan: Plan, { platform, profile, members }: Site, state: PlanState): string[] {
@@ -45,8 +45,10 @@ export function leftBehind(plan: Plan, { platform, profile, members }: Site, sta
   ].filter((text) => text !== false);
   if (found.length === 0) return [];
   const byHand = hasPods ? "Do not delete these pods" : "Do not start anything manually";
-  return [
-    ...found,
-    `This state does not clear by itself. ${byHand}. Run "ovnha recover" from any machine to clear it safely.`,
-  ];
+  // The members record only clusters, so nothing but the journal can finish the plan for a standalone database.
+  const wayOn =
+    plan.standalone === undefined || plan.workFolder === undefined
+      ? 'Run "ovnha recover" from any machine'
+      : `Run "${resumeCommand(plan.kind, plan.workFolder, "--resume")}"`;
+  return [...found, `This state does not clear by itself. ${byHand}. ${wayOn} to clear it safely.`];
 }

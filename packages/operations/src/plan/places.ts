@@ -34,6 +34,9 @@ export function hashOf(file: string): FactRef {
   return { fact: `sha256 of ${baseName(file)}` };
 }
 
+/** When the step `stop` ended, in ms since 1970. Journals of earlier releases lack it. */
+export const STOPPED_AT = { fact: "stopped at" } as const;
+
 /** The rows of each table in a standalone file of the work folder, as JSON. */
 export function rowsIn(file: string): FactRef {
   return { fact: `rows of ${baseName(file)}` };

@@ -55,6 +55,10 @@ export interface Plan {
   readonly givesUp?: Readonly<Record<string, readonly string[]>>;
   /** The ids of those among them that were found to be born from wiped disks, and small. */
   readonly accidental?: readonly string[];
+  /** The schema names of the databases that it restores as standalone. */
+  readonly standalone?: readonly string[];
+  /** The schema version that each new database should have, by schema name. `Result.oldSchemas` lists those that do not. */
+  readonly schemaVersions?: Readonly<Record<string, string>>;
   /** The ids of unfinished plans whose work it takes over. Those can then be neither resumed nor undone. */
   readonly supersedes?: readonly string[];
   /** The id of the plan that it takes back, from what the members remember of it. */

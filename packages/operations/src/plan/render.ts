@@ -98,7 +98,7 @@ function restoreFacts(plan: Plan & Partial<RestorePlan>): string[] {
       `work directory ${workFolder}`,
     ...members.map(
       ({ name, bootstraps, where, addresses }) =>
-        `member ${name}${bootstraps ? " (creates the cluster)" : ""}: ${where}; ${Object.values(addresses).join(", ")}`,
+        `member ${name}${bootstraps ? " (creates the cluster)" : ""}: ${[where, Object.values(addresses).join(", ")].filter(Boolean).join("; ")}`,
     ),
     ...sources.map(
       ({ database, path, at, what, sha256 }) =>

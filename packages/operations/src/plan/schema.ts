@@ -16,6 +16,7 @@ const server = z.strictObject({
   remotes: z.array(text).min(1),
   control: text,
   toolPrefix: z.array(text),
+  isStandalone: z.literal(true).optional(),
 });
 
 const counted = z.strictObject({ fact: text });
@@ -235,6 +236,8 @@ const plan = z.looseObject({
   clusterIds: z.record(text, text).optional(),
   givesUp: z.record(text, z.array(text)).optional(),
   accidental: z.array(text).optional(),
+  standalone: z.array(text).optional(),
+  schemaVersions: z.record(text, text).optional(),
   supersedes: z.array(text).optional(),
   undoes: id.optional(),
   leftPaused: z.array(text).optional(),

@@ -25,6 +25,11 @@ export function isWorking(server: ServerFacts | undefined): server is ServerFact
   return server?.connected === true && server.model === "clustered";
 }
 
+/** Returns whether a server that a plan has started serves its database. A start script may turn a standalone file into a cluster. */
+export function servesAsPlanned({ isStandalone }: ServerRef, server: ServerFacts | undefined): server is ServerFacts {
+  return server?.model === "standalone" ? isStandalone === true : isWorking(server);
+}
+
 /** Whether the connected servers are a majority of `size` members. If their leader is frozen, they elect another one soon. */
 export function hasQuorum(connected: readonly unknown[], size: number): boolean {
   return connected.length >= majorityOf(size);
@@ -32,9 +37,9 @@ export function hasQuorum(connected: readonly unknown[], size: number): boolean 
 
 /**
  * How a member's server of a database is asked: at its Unix socket through the member's tools, and if that fails, where
- * clients reach it. A server counts as silent only if it answers in neither way.
+ * clients reach it. A server counts as silent only if it answers in neither way. `standalone`: the databases that get a standalone file.
  */
-export function serverRef(member: SiteMember, key: DatabaseKey): ServerRef {
+export function serverRef(member: SiteMember, key: DatabaseKey, standalone: readonly DatabaseKey[] = []): ServerRef {
   const { clientSocket, controlSocket, toolPrefix } = member.databases[key];
   const client = member.isPodOnly === true ? undefined : member.remotes[key];
   const socket = `unix:${clientSocket}`;
@@ -44,5 +49,6 @@ export function serverRef(member: SiteMember, key: DatabaseKey): ServerRef {
     remotes: client === undefined ? [socket] : client.startsWith("unix:") ? [client] : [socket, client],
     control: controlSocket,
     toolPrefix,
+    ...(standalone.includes(key) && { isStandalone: true }),
   };
 }

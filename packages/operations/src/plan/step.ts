@@ -185,6 +185,8 @@ export interface ServerRef {
   readonly control: string;
   /** Put before the names of `ovsdb-client` and `ovs-appctl`. */
   readonly toolPrefix: readonly string[];
+  /** The plan gives the server a standalone file, so a standalone server counts as connected. */
+  readonly isStandalone?: true;
 }
 
 /** What shows that a site works. Unlike a check, a proof may write, and may find that it does not apply. */

@@ -26,6 +26,7 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "SOURCE_LEFT",
   "SOURCE_CLUSTER",
   "SOURCE_SMALLER",
+  "SOURCE_UNCOMMITTED",
   "SOURCE_BEHIND",
   "SOURCE_ENDS_EARLY",
   "PAIR_APART",
@@ -34,6 +35,7 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "SECOND_CLUSTER",
   "MEMBER_COUNT",
   "VERSION",
+  "SCHEMA_NEW",
 ]);
 
 const riskOf = (code: PlanCode): string => code.toLowerCase().replaceAll("_", "-");
@@ -159,8 +161,8 @@ function judgeSource(source: SourceFacts, findings: Findings, options: RestoreOp
       "check the clocks of this machine and the machine that took the backup",
     );
   for (const newer of source.passedOver ?? [])
-    findings.warn(
-      "SOURCE_OLD",
+    findings.refuse(
+      "SOURCE_DAMAGED",
       `a newer backup is unusable and was skipped: ${newer}`,
       "if you have an intact copy of the newer backup, restore that copy instead",
     );
@@ -170,16 +172,24 @@ function judgeSource(source: SourceFacts, findings: Findings, options: RestoreOp
       `${path} belongs to a server that has left the cluster, so the other members may have newer data`,
       "use another member's database file",
     );
-  if (source.uncommitted > 0)
+  if (source.uncommitted > 0) judgeUncommitted(source, findings, includeUncommitted);
+}
+
+/** A crash loses the commit mark more easily than the entry, so leaving such entries out can lose acknowledged writes. */
+function judgeUncommitted({ path, uncommitted }: SourceFacts, findings: Findings, isIncluded: boolean): void {
+  const text = `${path} ends with ${plural(uncommitted, "log entry", "log entries")} not marked as committed`;
+  if (isIncluded)
     findings.warn(
       "SOURCE_UNCOMMITTED",
-      `${path} ends with ${plural(source.uncommitted, "log entry", "log entries")} not marked as committed. ` +
-        "Such entries will be " +
-        `${includeUncommitted ? "restored, because clients may have been told that the writes succeeded" : "left out"}`,
-      includeUncommitted
-        ? "check whether another member's database file has more entries (`ovnha file rank`). " +
-            "To leave out uncommitted entries, add --committed-only"
-        : "make sure that no client was told that these writes succeeded. To check, compare the members' files with `ovnha file rank`",
+      `${text}. Such entries will be restored, because clients may have been told that the writes succeeded`,
+      "check whether another member's database file has more entries (`ovnha file rank`). " +
+        "To leave out uncommitted entries, add --committed-only",
+    );
+  else
+    findings.refuse(
+      "SOURCE_UNCOMMITTED",
+      `${text}. Such entries will be left out, although clients may have been told that the writes succeeded`,
+      "to keep them, omit --committed-only",
     );
 }
 
@@ -203,7 +213,7 @@ export function judgeMembers(
   facts: RestoreFacts,
   findings: Findings,
   databases: readonly DatabaseKey[],
-  only?: string,
+  { only, standalone = [] }: { readonly only?: string; readonly standalone?: readonly DatabaseKey[] },
 ): void {
   const addresses = new Map<string, string>();
   for (const member of site.members) {
@@ -211,6 +221,7 @@ export function judgeMembers(
       const obstacle = member.name === (only ?? member.name) ? whyCannotStart(facts, { member, key }) : undefined;
       if (obstacle !== undefined)
         findings.refuse("CANNOT_START", `${member.name}: ${obstacle.reason}`, obstacle.remedy);
+      if (standalone.includes(key)) continue;
       const address = member.addresses[key];
       if (address === undefined) {
         findings.refuse("ADDRESS", `${member.name} has no Raft address for ${DATABASE_NAMES[key]}`, {
@@ -339,7 +350,13 @@ export function compareVersions(a: string, b: string): number {
 }
 
 /** The schema in the source against the one that is installed where the cluster begins. */
-export function judgeVersions(facts: RestoreFacts, bootstrap: string, othersJoin: boolean, findings: Findings): void {
+export function judgeVersions(
+  facts: RestoreFacts,
+  bootstrap: string,
+  othersJoin: boolean,
+  findings: Findings,
+  standalone: readonly DatabaseKey[],
+): void {
   const member = facts.members.find(({ name }) => name === bootstrap);
   if (member === undefined || !member.reachable) return;
   for (const source of facts.sources) {
@@ -362,12 +379,15 @@ export function judgeVersions(facts: RestoreFacts, bootstrap: string, othersJoin
         "after the restore, once all members have the newer OVN version, run `ovnha convert`. " +
           "Servers started by ovn-ctl convert the schema automatically",
       );
-    if (order > 0)
-      findings.warn(
+    if (order <= 0) continue;
+    const text = `${source.path} has schema version ${source.schemaVersion}, newer than the version installed on ${bootstrap} (${installed})`;
+    // ovn-ctl converts a standalone file in either direction, and starts with an empty database if that fails.
+    if (standalone.includes(source.database))
+      findings.refuse(
         "SCHEMA_NEW",
-        `${source.path} has schema version ${source.schemaVersion}, ` +
-          `newer than the version installed on ${bootstrap} (${installed})`,
-        "upgrade OVN before clients connect",
+        `${text}. The start script would drop the data that the older schema lacks`,
+        "upgrade OVN first",
       );
+    else findings.warn("SCHEMA_NEW", text, "upgrade OVN before clients connect");
   }
 }

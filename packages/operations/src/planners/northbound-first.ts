@@ -26,6 +26,8 @@ type Scope = {
   readonly restoresNorthbound: boolean;
   /** The site has Southbound relays, and a newly bootstrapped Southbound is running. */
   readonly relaysEmptySouthbound: boolean;
+  /** A database is restored as standalone. */
+  readonly isStandalone: boolean;
 };
 
 /** Returns why the stage that the operator asks for is not possible. */
@@ -33,14 +35,15 @@ export function stageBlockers(
   site: Site,
   records: readonly PlanRecord[] | undefined,
   options: StageOptions,
-  { databases, restoresNorthbound, relaysEmptySouthbound }: Scope,
+  { databases, restoresNorthbound, relaysEmptySouthbound, isStandalone }: Scope,
 ): PlanFinding[] {
+  if (options.northboundFirst === true && isStandalone) return refusal("the databases are standalone");
   if (options.northboundFirst === true && relaysEmptySouthbound && !isAwaited(records)) return [BEHIND_RELAYS];
   if (options.northboundFirst === true)
     return databases?.includes("nb") === false && !isAwaited(records) ? [WITHOUT_NORTHBOUND] : stageRefusals(site);
   if (options.resynchronized !== true || isAwaited(records)) return [];
   const text = "--resynchronized does not apply, because no --northbound-first restore is waiting to be finished";
-  if (!restoresNorthbound || stageRefusals(site).length > 0)
+  if (!restoresNorthbound || isStandalone || stageRefusals(site).length > 0)
     return [{ code: "NOT_FOUND", text, remedy: "run the command without --resynchronized" }];
   // An operator who has mixed up the order wants to keep the newer ports, which a plan without either flag would cut off.
   const remedy =
@@ -64,10 +67,8 @@ const WITHOUT_NORTHBOUND: PlanFinding = {
   remedy: "run the command without --db",
 };
 
-/** Returns why this site cannot keep a restored Northbound from its chassis. */
-function stageRefusals(site: Site): PlanFinding[] {
-  const { profile, members } = site;
-  const refusal = (text: string): PlanFinding[] => [
+function refusal(text: string): PlanFinding[] {
+  return [
     {
       code: "NO_COMMANDS",
       text: `Northbound cannot be restored first, because ${text}`,
@@ -76,6 +77,11 @@ function stageRefusals(site: Site): PlanFinding[] {
         "and be ready to resynchronize Northbound from Neutron or Kubernetes right afterwards",
     },
   ];
+}
+
+/** Returns why this site cannot keep a restored Northbound from its chassis. */
+function stageRefusals(site: Site): PlanFinding[] {
+  const { profile, members } = site;
   if (!databasesOf(site).includes("sb")) return refusal("the site file has no Southbound");
   if (profile.control !== "each" || profile.pods !== undefined || stoppedWith(members, ["nb"]).length > 0)
     return refusal("this platform starts Northbound, Southbound and ovn-northd together");
@@ -86,8 +92,8 @@ function stageRefusals(site: Site): PlanFinding[] {
 }
 
 /** What a plan from a backup of Northbound costs the guests, and how to avoid it. */
-export function newerPortsLoss(site: Site, relaysEmptySouthbound: boolean): string {
-  const isRefused = relaysEmptySouthbound || stageRefusals(site).length > 0;
+export function newerPortsLoss(site: Site, needsOneStage: boolean): string {
+  const isRefused = needsOneStage || stageRefusals(site).length > 0;
   const offer = isRefused ? "" : ". To keep them online meanwhile, add --northbound-first";
   return `connectivity of newer ports, until Neutron or Kubernetes has recreated them${offer}`;
 }

@@ -1,6 +1,7 @@
 /** Applies the permission to an interrupted plan, before it is resumed. The site may have changed since it was confirmed. */
 import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
-import { advised, ovnha } from "@ovnha/cluster/internal";
+import { advised, CLOCK_MARGIN_MS, ovnha } from "@ovnha/cluster/internal";
+import { STOPPED_AT } from "../plan/places.ts";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import type { PlanState } from "../plan/progress.ts";
 import { type PlanRecord, recordOf } from "../plan/record.ts";
@@ -14,6 +15,50 @@ import { timeText } from "./recover/time-text.ts";
 
 /** Returns a blocker for each cluster whose files the remaining steps would move, and that the plan may no longer leave behind. */
 export function resumeBlockers(plan: Plan, site: Site, state: PlanState, survey: Survey): PlanFinding[] {
+  const standalone = situationsOf(site, survey.observation, survey).flatMap((situation) => [
+    ...standaloneBlockers(plan, state, situation),
+    ...mixedModelBlockers(plan, site, situation),
+  ]);
+  return [...standalone, ...clusterBlockers(plan, site, state, survey)];
+}
+
+/**
+ * A standalone database has no cluster for the members to record, so the journal says when the plan stopped its server. Until then,
+ * a restore's flag covers new writes for as long as the check before the stop accepts it.
+ */
+function standaloneBlockers(plan: Plan, state: PlanState, situation: Situation): PlanFinding[] {
+  const stoppedAt = state.facts.get(STOPPED_AT.fact);
+  const checks = plan.steps.find(({ id }) => id === "stop")?.before ?? [];
+  const hasFlag = checks.some(
+    (check) => check.kind === "lost" && check.servers[0]?.databaseName === situation.database && check.acceptedUntilMs,
+  );
+  if (stoppedAt === undefined && (hasFlag || plan.standalone === undefined)) return [];
+  const sinceMs = stoppedAt === undefined ? plan.createdMs : Number(stoppedAt);
+  return serversToReplace(plan, state, situation)
+    .filter(({ clusterId }) => clusterId?.startsWith(STANDALONE))
+    .flatMap((server): PlanFinding[] => {
+      const { modifiedMs: lastWriteMs = sinceMs } = server.file ?? {};
+      if (lastWriteMs <= sinceMs + (server.state === "stopped" ? CLOCK_MARGIN_MS : 0)) return [];
+      const text =
+        `resuming would discard the standalone ${situation.database} on ${server.name}. ` +
+        `Clients have written to it since the operation was interrupted, last at ${timeText(lastWriteMs)}`;
+      return [{ code: "NEWER_FILE", text, remedy: "keep that data, or start a new restore" }];
+    });
+}
+
+/** Plans of earlier releases always create a cluster. Beside a standalone database, that keeps Kube-OVN's only pod from starting. */
+function mixedModelBlockers({ steps, databases }: Plan, site: Site, { database, servers }: Situation): PlanFinding[] {
+  const sharesPod = site.profile.name === "kube-ovn" && site.platform?.masters?.onEmptyDisk !== "cluster";
+  const [only, ...others] = servers;
+  const staysStandalone =
+    only?.clusterId?.startsWith(STANDALONE) && others.length === 0 && !databases.includes(database);
+  const createsCluster = steps.some((step) => step.do.some(({ kind }) => kind === "create-cluster"));
+  if (!sharesPod || !staysStandalone || !createsCluster) return [];
+  const text = `resuming would create a cluster beside the standalone ${database}, and Kube-OVN does not start such a pair`;
+  return [{ code: "NOT_CLUSTERED", text, remedy: "undo this operation, and start a new restore" }];
+}
+
+function clusterBlockers(plan: Plan, site: Site, state: PlanState, survey: Survey): PlanFinding[] {
   const own = recordOf(plan, site, state);
   if (own === undefined) return [];
   const record = { ...own, updatedMs: survey.hosts.records?.find(({ plan }) => plan === own.plan)?.updatedMs };

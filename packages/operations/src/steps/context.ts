@@ -30,6 +30,8 @@ export interface PlanContext {
   readonly staysStopped?: readonly Target[];
   /** Servers that were running in the last observation. It is newer than `members`, and a container can start in between. */
   readonly seenRunning?: readonly Target[];
+  /** The databases that get a standalone file instead of a new cluster; see `storage-model.ts`. */
+  readonly standalone?: readonly DatabaseKey[];
 }
 
 /** One database of one member. */
@@ -41,6 +43,11 @@ export interface Target {
 /** The members that serve a database. */
 export function serving({ members }: Site, key: DatabaseKey): SiteMember[] {
   return members.filter(({ serves }) => serves.includes(key));
+}
+
+/** Returns whether the plan creates a finished file of a new cluster for every member of a database that has a source. */
+export function createsCluster({ site, standalone = [] }: PlanContext, key: DatabaseKey): boolean {
+  return site.profile.form === "cluster" && !standalone.includes(key);
 }
 
 export function workFile(context: PlanContext, name: string): string {

@@ -9,6 +9,7 @@ import type { RestoreFacts } from "../survey/facts.ts";
 import {
   control,
   controlEffects,
+  createsCluster,
   effectsOn,
   type PlanContext,
   placed,
@@ -56,11 +57,13 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
   const created = sources.map(({ database }) => database);
   const databases = [...created, ...cleared];
   const all = databases.flatMap((key) => serving(site, key).map((member): Target => ({ member, key })));
-  const isFinished = site.profile.form === "cluster";
-  const withFile = all.filter((target) => created.includes(target.key) && (isFinished || isFirst(context, target)));
+  const isFinished = (key: DatabaseKey): boolean => createsCluster(context, key);
+  const withFile = all.filter(
+    (target) => created.includes(target.key) && (isFinished(target.key) || isFirst(context, target)),
+  );
   const files = withFile.map((target) => ({
     ...target,
-    from: isFinished ? memberFile(context, target) : standaloneFile(context, target.key),
+    from: isFinished(target.key) ? memberFile(context, target) : standaloneFile(context, target.key),
   }));
   const left = all.filter((target) => !withFile.includes(target));
   const freezes = exchange.freezes && site.profile.freeze.length > 0;
@@ -73,17 +76,17 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
     ...(freezes ? [patient(freezeStep(context, lost))] : []),
     patient(stopAllStep(context, all, [...lost, ...beforeStop])),
     moveStep(context, "move", all, [...lost, ...beforeMove]),
-    ...forgetSteps(context, site.members, { mayBeStandalone: !isFinished }),
+    ...forgetSteps(context, site.members, { mayBeStandalone: !databases.every(isFinished) }),
     placeStep<Target>(context, "place", files, (target) => fileEffect(context, target, clusters), left),
     ...liftSteps(context, site.members, databases, { left }),
     { ...startAllStep(context, withFile, exchange.resetsOnUndo === true), before: files.map(placed) },
-    ...created.map((key) => loadedStep(key, serversOf(withFile, key), rowsIn(standaloneFile(context, key)))),
+    ...created.map((key) => loadedStep(key, serversOf(context, withFile, key), rowsIn(standaloneFile(context, key)))),
     ...(freezes ? [thawStep(context)] : []),
   ];
 }
 
-function serversOf(targets: readonly Target[], key: DatabaseKey): ServerRef[] {
-  return targets.filter((target) => target.key === key).map(({ member }) => serverRef(member, key));
+function serversOf({ standalone }: PlanContext, targets: readonly Target[], key: DatabaseKey): ServerRef[] {
+  return targets.filter((target) => target.key === key).map(({ member }) => serverRef(member, key, standalone));
 }
 
 /** Whether the start script of this member creates the cluster, where a standalone file is restored. */
@@ -99,7 +102,9 @@ function fileEffect(context: PlanContext, target: Target, clusters: readonly New
   const { source } = clusters.find((cluster) => cluster.source.database === key) ?? {};
   const owner = site.members.find(({ name, databases }) => name === source?.at && databases[key].file === source.path);
   const create = { ...common, type: "create", ...(owner && { from: owner.name }) } as const;
-  if (site.profile.form === "cluster") return { ...create, members: names };
+  // Like a finished cluster, a standalone database is never stale to its clients.
+  const isAcceptedByClients = context.standalone?.includes(key) || (createsCluster(context, key) && source);
+  if (isAcceptedByClients) return { ...create, members: names };
   return isFirst(context, target)
     ? create
     : { ...common, type: "join", through: names.filter((name) => name !== common.member) };
@@ -186,8 +191,9 @@ const FIRST_ELECTION =
 /** One member that cannot start, as with a full disk, must not keep the others from serving. A later step reports it. */
 function startAllStep(context: PlanContext, targets: readonly Target[], resetsOnUndo: boolean): Step {
   const { profile } = context.site;
-  const isFinished = profile.form === "cluster";
   const keys = [...new Set(targets.map(({ key }) => key))];
+  const finished = keys.filter((key) => createsCluster(context, key));
+  const isFinished = finished.length > 0;
   const { actions, effects } = controlAll(context, targets, "start", isFinished && profile.control === "each");
   const stop = controlAll(context, targets, "stop");
   const isHastened = isFinished && targets.some(({ member, key }) => /^(tcp|ssl):/.test(member.addresses[key] ?? ""));
@@ -199,9 +205,9 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
     ...(isHastened && { note: FIRST_ELECTION }),
     effects,
     after: keys.flatMap((key): Check[] =>
-      isFinished
-        ? [{ kind: "majority", servers: serversOf(targets, key), cid: context.ids.cid(key) }]
-        : serversOf(targets, key).map((server) => ({ kind: "connected", server, cid: undefined })),
+      finished.includes(key)
+        ? [{ kind: "majority", servers: serversOf(context, targets, key), cid: context.ids.cid(key) }]
+        : serversOf(context, targets, key).map((server) => ({ kind: "connected", server, cid: undefined })),
     ),
     during: isFinished ? [] : targets.map(hasRoom),
     waitMs: context.connectMs,
@@ -209,7 +215,7 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
       kind: "actions",
       title: `Stop ${targetText(targets)}`,
       before: [],
-      actions: [...stop.actions, ...(isFinished ? staleAfterUndo(context, resetsOnUndo, keys) : [])],
+      actions: [...stop.actions, ...(isFinished ? staleAfterUndo(context, resetsOnUndo, finished) : [])],
       effects: stop.effects,
     },
   });

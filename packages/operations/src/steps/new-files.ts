@@ -3,7 +3,7 @@ import { firstIndex } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import { type Action, type FinishedCluster, type Step, step } from "../plan/step.ts";
 import type { SourceFacts } from "../survey/facts.ts";
-import { fileWord, type PlanContext, serving, type Target, workFile } from "./context.ts";
+import { createsCluster, fileWord, type PlanContext, serving, type Target, workFile } from "./context.ts";
 
 export interface NewCluster {
   readonly source: SourceFacts;
@@ -25,7 +25,7 @@ export function memberFile(context: PlanContext, { member, key }: Target): strin
   return workFile(context, `${key}.${fileWord(member.name)}.db`);
 }
 
-/** Fetches the source, converts it, and makes a finished file for every member, unless a start script makes the cluster. */
+/** Fetches the source, converts it, and makes a finished file for every member if the plan creates the cluster. */
 export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] {
   const { source, includeUncommitted } = cluster;
   const {
@@ -71,7 +71,7 @@ export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] 
     ],
     acts: false,
   });
-  const create = context.site.profile.form === "cluster" ? [createStep(context, cluster)] : [];
+  const create = createsCluster(context, key) ? [createStep(context, cluster)] : [];
   return [...(at === HERE ? [] : [fetch]), convert, ...create];
 }
 

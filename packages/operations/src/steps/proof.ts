@@ -19,6 +19,8 @@ import { commandText } from "../plan/text.ts";
 export interface ProofOptions {
   /** The members that must be in the cluster of each database. A database that is absent is not proved. */
   readonly members: Readonly<Partial<Record<DatabaseKey, readonly string[]>>>;
+  /** The databases whose only server is standalone. */
+  readonly standalone?: readonly DatabaseKey[] | undefined;
   /** Leaves out ovn-northd, the pods and the network. */
   readonly databasesOnly?: boolean;
   /** By database, what the step that made a new cluster has counted in its source. */
@@ -41,7 +43,8 @@ const FIND_CAUSE = "run `ovnha doctor` to find the cause";
 export function proofSteps(site: Site, options: ProofOptions): Step[] {
   const membersOf = (key: DatabaseKey): SiteMember[] =>
     site.members.filter(({ name }) => options.members[key]?.includes(name) === true);
-  const servers = (key: DatabaseKey): ServerRef[] => membersOf(key).map((member) => serverRef(member, key));
+  const { standalone = [] } = options;
+  const servers = (key: DatabaseKey): ServerRef[] => membersOf(key).map((member) => serverRef(member, key, standalone));
   const keys = DATABASE_KEYS.filter((key) => membersOf(key).length > 0);
   const present = [...new Set(keys.flatMap(membersOf))];
   const [[nb], [sb]] = [servers("nb"), servers("sb")];
@@ -52,7 +55,7 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
     ...keys.map((key) =>
       proving(
         key,
-        `${DATABASE_NAMES[key]} has one leader and commits a write`,
+        `${DATABASE_NAMES[key]} ${standalone.includes(key) ? "" : "has one leader and "}commits a write`,
         { type: "write", servers: servers(key) },
         waitMs,
         FIND_CAUSE,

@@ -69,13 +69,15 @@ export function togetherStep(
   cid: string | undefined,
   members: readonly SiteMember[] = serving(context.site, key),
 ): Step {
+  const { standalone = [] } = context;
+  const claim = standalone.includes(key)
+    ? "is running"
+    : `has one leader and ${plural(members.length, "member")} connected and caught up`;
   return step({
     id: `verify.${key}`,
     phase: "verify",
-    title:
-      `Verify that ${DATABASE_NAMES[key]} has one leader and ${plural(members.length, "member")} connected and ` +
-      "caught up",
-    after: [{ kind: "together", servers: members.map((member) => serverRef(member, key)), cid }],
+    title: `Verify that ${DATABASE_NAMES[key]} ${claim}`,
+    after: [{ kind: "together", servers: members.map((member) => serverRef(member, key, standalone)), cid }],
     during: members.map((member) => hasRoom({ member, key })),
     waitMs: context.connectMs,
     acts: false,

@@ -110,6 +110,8 @@ export interface SourceFacts {
    * `sizeBytes` counts the synced part, and a plan also uses the complete records after that part.
    */
   readonly isContinuous?: boolean | undefined;
+  /** Its manifest says that it was read from a standalone database. */
+  readonly isFromStandalone?: boolean | undefined;
   /** For a file of the continuous backup: the time of its snapshot, in ms since 1970. */
   readonly startMs?: number | undefined;
   /** For a file of the continuous backup: says where it ends, if it is usable but shorter than its state file says. */
@@ -156,6 +158,8 @@ export interface SourceFacts {
     /** The cluster was rolled back between the source and this backup. */
     readonly isAfterRollback?: boolean | undefined;
   };
+  /** If a standby, a relay or a disconnected member gave this backup: an earlier one that may have newer data. */
+  readonly lastCurrent?: Pick<SourceFacts, "path" | "takenMs"> | undefined;
   /** If the cluster was rolled back shortly before this backup: the backup with the writes that were lost then. */
   readonly beforeRollback?: Pick<SourceFacts, "path" | "takenMs"> | undefined;
   /** Added by a survey: whether the catalogue finds that it has the site's data. */
@@ -164,6 +168,8 @@ export interface SourceFacts {
   readonly doubt?: string | undefined;
   /** For a point-in-time restore: the file may lack the writes from `endMs` to the requested `atMs`. */
   readonly endsEarly?: { readonly endMs: number; readonly atMs: number } | undefined;
+  /** Set for a point-in-time restore, whose purpose is to lose the later writes: why earlier ones may be missing too. */
+  readonly gaps?: readonly string[] | undefined;
   /** For a point-in-time restore from a given file: that file and the time. `path` may then be a temporary file. */
   readonly requested?: { readonly path: string; readonly atMs: number } | undefined;
   /** The file whose earlier state this one has. */
@@ -177,6 +183,8 @@ export interface SourceFacts {
 /** What else is known to hold rows of a database: what the members have now, and the newest backup beside the source. */
 export interface RowReference {
   readonly database: DatabaseKey;
+  /** The member that uses the file. */
+  readonly member?: string | undefined;
   /** Known only for a file that a member uses. */
   readonly schemaVersion?: string | undefined;
   /** For people, such as `the server of node-1`. */

@@ -4,6 +4,7 @@ import type { Plan } from "../../src/plan/plan.ts";
 import { initialState, type PlanState } from "../../src/plan/progress.ts";
 import { recordOf } from "../../src/plan/record.ts";
 import { planRestore } from "../../src/planners/restore/plan.ts";
+import { resumeBlockers } from "../../src/planners/resume.ts";
 import { rehearseInSurvey } from "../../src/index.ts";
 import { contestedClusters } from "../../src/survey/contested.ts";
 import { situationsOf } from "../../src/survey/situation.ts";
@@ -85,4 +86,24 @@ test("a restore asks before it discards the last file of a manually restored clu
   const facts = { ...survey.hosts, sources, contested };
   expect(planRestore(site, facts).blockers.map(({ code }) => code)).toEqual(["SECOND_CLUSTER", "SECOND_CLUSTER"]);
   expect(planRestore(site, facts, { accept: ["SECOND_CLUSTER"] }).blockers).toEqual([]);
+});
+
+test("a stored plan does not create a cluster beside the standalone database of Kube-OVN's only master", () => {
+  const survey = surveyOf((state) => state.with("power cut", 1));
+  const restore = planRestore(site, { ...survey.hosts, sources: spares({}).slice(0, 1) });
+  const file = { path: "sb.db", sizeBytes: 1, modifiedMs: 0, format: "standalone", database: SB } as const;
+  const databases = survey.observation.databases.map(({ members, ...database }) => ({
+    ...database,
+    members: members.slice(0, 1).map((seen) => {
+      const disk = seen.disk?.ok === true ? { ...seen.disk, value: { ...seen.disk.value, file } } : undefined;
+      return database.database === SB && disk !== undefined ? { ...seen, disk } : seen;
+    }),
+  }));
+  const now = { ...survey, observation: { ...survey.observation, databases } };
+  const codesOn = (name: string): string[] => {
+    const alone = { ...site, members: site.members.slice(0, 1), profile: { ...site.profile, name } };
+    return resumeBlockers(restore, alone, doneUntil(restore, "stop"), now).map(({ code }) => code);
+  };
+  expect(codesOn("kube-ovn")).toContain("NOT_CLUSTERED");
+  expect(codesOn("debian")).not.toContain("NOT_CLUSTERED");
 });

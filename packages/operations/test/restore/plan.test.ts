@@ -169,9 +169,26 @@ describe("the plan for a lost cluster", () => {
     [
       "good, older than a stopped member's file",
       { ...makeFacts(), references: [{ database: "nb", what: "n1's file", rows: {}, cid: CID, index: 41 }] },
+      ["refuse SOURCE_BEHIND"],
+    ],
+    ["good, one of three alive", makeFacts((name) => (name === "n1" ? up(name) : DOWN)), ["refuse SOURCE_BEHIND"]],
+    [
+      "cut at a time, one of three alive",
+      makeFacts((name) => (name === "n1" ? up(name) : DOWN), changed({ gaps: [] })),
       ["warn SOURCE_BEHIND"],
     ],
-    ["good, one of three alive", makeFacts((name) => (name === "n1" ? up(name) : DOWN)), ["warn SOURCE_BEHIND"]],
+    [
+      "cut at a time, without an earlier write",
+      makeFacts(undefined, changed({ gaps: ["a write is missing"] })),
+      ["refuse SOURCE_ENDS_EARLY"],
+    ],
+    ["truncated", makeFacts(undefined, changed({ truncation: "it is too short" })), ["refuse SOURCE_BEHIND"]],
+    ["in place of a damaged one", makeFacts(undefined, changed({ passedOver: ["new.db"] })), ["refuse SOURCE_DAMAGED"]],
+    [
+      "of a standby",
+      makeFacts(undefined, changed({ lastCurrent: { path: "/backup/active.db", takenMs: 0 } })),
+      ["refuse SOURCE_BEHIND"],
+    ],
     ["good, no room to work", { ...makeFacts(), workFreeBytes: 3 }, ["refuse SPACE"]],
   ])("a source: %s", (_what, facts, expected) => {
     const plan = planRestore(makeSite(), facts);
@@ -180,6 +197,13 @@ describe("the plan for a lost cluster", () => {
     for (const { code, remedy = "" } of plan.blockers)
       if (remedy.includes("--accept"))
         expect(isRefused(planRestore(makeSite(), facts, { accept: [code] }))).toBe(false);
+  });
+
+  test("entries that may have been acknowledged are left out only if that loss is accepted", () => {
+    const facts = makeFacts(undefined, changed({ uncommitted: 3 }));
+    const options = { includeUncommitted: false };
+    expect(codes(planRestore(makeSite(), facts, options))).toEqual(["refuse SOURCE_UNCOMMITTED"]);
+    expect(isRefused(planRestore(makeSite(), facts, { ...options, accept: ["SOURCE_UNCOMMITTED"] }))).toBe(false);
   });
 
   const rows = (more: Record<string, number>): RowReference[] => [

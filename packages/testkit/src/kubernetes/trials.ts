@@ -24,6 +24,7 @@ import { KEEPER_MOVES } from "./keeper-moves.ts";
 import { KEEPER_REBOOTS_FIRST, KEEPER_RESTORES } from "./keeper-restores.ts";
 import { OFFSITE } from "./offsite.ts";
 import { NEW_FIRST_MASTER, REPLACE_MASTERS } from "./replace-masters.ts";
+import { ONE_MASTER } from "./one-master.ts";
 import { REFILL } from "./refill.ts";
 import { RESCUE } from "./rescue.ts";
 import { RESTORE_COPY } from "./restore-copy.ts";
@@ -90,6 +91,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
         throw new Error("Northbound is not as it was at that moment");
     },
   },
+  "one-master": ONE_MASTER,
   "first-wiped": { about: "master1 comes back with an empty folder", damage: (lab) => reinstall(lab, "master1") },
   "last-wiped": { about: "master3 comes back with an empty folder", damage: (lab) => reinstall(lab, "master3") },
   replace: {

@@ -60,6 +60,11 @@ export function unsafeLeaderChecker(pods: readonly unknown[]): UnsafeLeaderCheck
   return found.sort((a, b) => b.serversMin - a.serversMin)[0];
 }
 
+/** Returns the Kube-OVN version in an image's tag, such as `1.17.0`. */
+export function versionOfImage(image: string): string | undefined {
+  return TAG.exec(image)?.[1];
+}
+
 /** Returns an image of these pods or pod templates whose tag shows no version, such as `latest` or a digest alone. */
 export function unknownImage(pods: readonly unknown[]): string | undefined {
   return databaseContainers(pods).find(({ image }) => !TAG.test(image))?.image;

@@ -75,7 +75,9 @@ export async function planNow(
       .filter(({ name }) => members.some(({ member }) => member === name))
       .map((member) => ({ places, member, key }));
     const releases = members.map((member) => releaseOf(member.seen));
-    const found = await planDatabase(servers, leader?.member, releases);
+    const [only, ...others] = members;
+    const writer = only?.isStandalone === true && others.length === 0 ? only : leader;
+    const found = await planDatabase(servers, writer?.member, releases);
     if (found !== undefined && "code" in found)
       blockers.push({ ...found, text: `${DATABASE_NAMES[key]}: ${found.text}` });
     else if (found !== undefined) conversions.push(found);

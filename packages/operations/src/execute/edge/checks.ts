@@ -2,7 +2,7 @@
 import { digestFile } from "@ovnha/backup/internal";
 import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { plural } from "@ovnha/client/util/plural";
-import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
+import { hasQuorum, isWorking, type ServerFacts, servesAsPlanned } from "../../plan/server.ts";
 import type { Check, ServerRef } from "../../plan/step.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { countRows } from "../../survey/edge/rows.ts";
@@ -134,7 +134,10 @@ async function judgeLost(
   const found = await Promise.all(servers.map((server) => ask(server, context).catch(() => undefined)));
   context.signal?.throwIfAborted();
   const isOurs = (facts: ServerFacts): boolean => cid === undefined || facts.cid === cid;
-  const connected = found.filter(isWorking).filter(isOurs);
+  const connected = servers.filter((server, index) => {
+    const facts = found[index];
+    return servesAsPlanned(server, facts) && isOurs(facts);
+  });
   if (!hasQuorum(connected, servers.length)) return undefined;
   const [first] = servers;
   const what = servers.length === 1 ? `${first?.member} is` : `${connected.length} of ${servers.length} members are`;
@@ -153,6 +156,7 @@ async function answers(server: ServerRef, context: Context): Promise<boolean> {
 function judgeConnected(server: ServerRef, facts: ServerFacts | undefined, cid: string | undefined): Verdict {
   const who = `${server.databaseName} on ${server.member}`;
   if (facts === undefined) return `${who} is not available at ${server.remotes[0]}`;
+  if (facts.model === "standalone" && server.isStandalone === true) return undefined;
   if (facts.model !== "clustered") return `${who} is ${facts.model}, not clustered`;
   if (!facts.connected) return `${who} is not connected to its cluster`;
   if (cid !== undefined && facts.cid !== cid) return `${who} has cluster ID ${facts.cid ?? "(none)"}, expected ${cid}`;

@@ -24,6 +24,7 @@ import { openJournal } from "./journal-file.ts";
 import { moveOn, refuse, undoOf } from "./move-on.ts";
 import { NorthdWatch } from "./northd-watch.ts";
 import { checkOldFiles } from "./old-files.ts";
+import { findOldSchemas, oldSchemaNote } from "./old-schemas.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { Result } from "./result.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
@@ -180,7 +181,12 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     await members.refuseOvertaken(state);
   };
   try {
-    const result = await moveOn(run, { direction, workFolder, links, clients, afterOutage });
+    const ended = await moveOn(run, { direction, workFolder, links, clients, afterOutage });
+    const oldSchemas = ended.outcome === "done" ? await findOldSchemas(plan, context) : [];
+    const result =
+      oldSchemas.length === 0
+        ? ended
+        : { ...ended, oldSchemas, notes: [...ended.notes, ...oldSchemas.map(oldSchemaNote)] };
     const shortfalls = await northd.shortfalls(state);
     return shortfalls.length === 0 ? result : { ...result, shortfalls };
   } catch (error) {

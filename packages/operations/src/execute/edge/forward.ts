@@ -2,7 +2,7 @@
 import { PlanError } from "../../plan/error.ts";
 import { type Action, type Check, isObserved, PATIENCE_MS, type Step } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
-import { notActivated } from "../../plan/places.ts";
+import { notActivated, STOPPED_AT } from "../../plan/places.ts";
 import { attemptOf, openSteps } from "../../plan/progress.ts";
 import { moveLines, type Outcome, performAll, sideBySide } from "./actions.ts";
 import { activateNorthd, activatesNorthd } from "./activate-northd.ts";
@@ -194,7 +194,7 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   const outcome = activatesNorthd(step, "forward")
     ? await activateNorthd(step, actions, run, perform)
     : await electWhile(sideBySide(actions, perform), elect, (empty) => stopEmptyServers(empty, run));
-  const { facts, warnings = [] } = outcome;
+  const { warnings = [] } = outcome;
   const notes = [...moveLines(outcome), ...outcome.notes];
   // Without a proof or a condition after it, nothing else shows that a command which may fail was lost on its way.
   if (step.after.length === 0 && !step.do.some(({ kind }) => kind === "prove")) await run.checkLinks(step);
@@ -226,6 +226,7 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
     );
   for (const action of step.do) if (action.kind === "move") run.placed.add(`${action.at} ${action.to}`);
   run.confirmed.push(...step.after.filter(isHostCheck));
+  const facts = { ...outcome.facts, ...(step.id === "stop" && { [STOPPED_AT.fact]: String(Date.now()) }) };
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });
   const isInResult = ["after", "verify", "prove"].includes(step.phase);
   if (isInResult) run.notes.push(...notes);

@@ -8,6 +8,8 @@ export type Result = {
   readonly notes: readonly string[];
   /** What is wrong even if every step has run: an ovn-northd is still paused or stopped, or Southbound was erased meanwhile. */
   readonly shortfalls?: readonly PlanFinding[];
+  /** The databases that a finished plan has brought back with an older schema. `convertSchemas` upgrades them. */
+  readonly oldSchemas?: readonly OldSchema[];
 } & (
   | { readonly outcome: "done" | "undone"; readonly canUndo: CanUndo }
   /** The operator did not agree to this step. Nothing after it was begun. */
@@ -32,6 +34,9 @@ export type Result = {
       readonly withdrawn?: Withdrawn;
     }
 );
+
+/** A database whose schema `version` is older than the one that the site had, or has installed. */
+export type OldSchema = { readonly database: string; readonly version: string; readonly expected: string };
 
 /** Whether the plan can be taken back; "lose writes": only without what clients have written since. */
 export type CanUndo = boolean | "lose writes";

@@ -7,6 +7,7 @@ import type { Result } from "../../execute/edge/result.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import type { Plan } from "../../plan/plan.ts";
 import { hasPlacedFiles } from "../../plan/progress.ts";
+import { oldSchemaNote } from "../../execute/edge/old-schemas.ts";
 import { KUBE_OVN_NOTE } from "../../planners/neutron.ts";
 import { removeRecord } from "../../survey/edge/records.ts";
 import { placesOf } from "../../survey/edge/places.ts";
@@ -89,7 +90,12 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
   if (outcome === "done")
     return {
       outcome,
-      text: [text, ...shortfalls, ...result.notes.filter((note) => note === KUBE_OVN_NOTE)].join(". "),
+      text: [
+        text,
+        ...shortfalls,
+        ...(result.oldSchemas ?? []).map(oldSchemaNote),
+        ...result.notes.filter((note) => note === KUBE_OVN_NOTE),
+      ].join(". "),
     };
   const details = result.outcome === "stopped" ? [result.reason, ...result.notes] : result.notes;
   return { outcome, text: `${text}: ${[...details, ...shortfalls].join("; ")}` };

@@ -1,6 +1,6 @@
 /** One plan for both databases, ovn-northd, and all their faults. */
 import type { Observation } from "@ovnha/cluster/core";
-import type { Site } from "@ovnha/cluster/internal/core";
+import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/internal/core";
 import { advised } from "@ovnha/cluster/internal";
 import { recoveryNeeds } from "../../northd/needs.ts";
 import { type NorthdPlan, planNorthd } from "../../northd/plan.ts";
@@ -33,6 +33,7 @@ import { whyNoFileExchange } from "../findings.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
 import { neutronWarnings } from "../neutron.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
+import { expectedSchemas } from "../schemas.ts";
 import { isBehindLastCommit, restoredBackup } from "./continuous.ts";
 import { decide } from "./decide.ts";
 import { finishingParts, withScaledThaw } from "./finish.ts";
@@ -40,6 +41,7 @@ import { erasedSouth, uncheckedLosses } from "./lost-content.ts";
 import { otherDatabaseQuestions } from "./other-databases.ts";
 import { startsBesideHold } from "./pods.ts";
 import { sharedStop } from "./shared-stop.ts";
+import { standbyBlockers } from "./standalone.ts";
 import { containedMembers, repairContext, repairSteps } from "./steps.ts";
 import { clientOutagesOf, type RecoverySummary, summarize } from "./summary.ts";
 
@@ -131,6 +133,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const shared = sharedStop(site, decisions);
   const refusals = [
     ...missingCommands(site, decisions),
+    ...standbyBlockers(site, decisions),
     ...startsBesideHold(site, steps),
     ...repair.blockers,
     ...shared.blockers,
@@ -138,7 +141,14 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const restoresNorthbound = decisions.some(
     (decision) => decision.key === "nb" && restoredBackup(decision) !== undefined,
   );
-  const scope = { databases: only, restoresNorthbound, relaysEmptySouthbound: relaysEmptySouthbound(facts, decisions) };
+  const { standalone = [] } = context;
+  const isStandalone = standalone.length > 0;
+  const scope = {
+    databases: only,
+    restoresNorthbound,
+    relaysEmptySouthbound: relaysEmptySouthbound(facts, decisions),
+    isStandalone,
+  };
   const stageRefusals = stageBlockers(site, hosts.records, options, scope);
   const plan = makePlan(observation, {
     id: hosts.id,
@@ -147,6 +157,8 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     databases: decisions.map(({ database }) => database),
     ...clusterFields(decisions),
     ...repair.fields,
+    ...schemaFields(facts, decisions),
+    ...(isStandalone && { standalone: standalone.map((key) => DATABASE_NAMES[key]) }),
     ...(unfinished.length === 0 ? {} : { supersedes: unfinished }),
     isDone: isIdle && questions.length === 0,
     // Questions block only a plan that has nothing else to do. A misplaced flag hides the refusals that may follow from it.
@@ -156,6 +168,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
 
   const rebuilt = decisions.filter(isRebuilt);
   const sources = rebuilt.map(({ outcome }) => outcome.source).filter(isSavedFile);
+  const clustered = sources.filter(({ database }) => !standalone.includes(database));
   const contained = containedMembers(context);
   const before = contained.length === 0 ? [] : [`stop the conflicting cluster on ${contained.join(", ")}`];
   const after = isIdle ? [] : finishing.map(({ text }) => text);
@@ -171,7 +184,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ...shared.actions,
       ...line(...repair.summary.after, ...after),
     ],
-    losses: [...summary.losses, ...trafficLoss(site, facts, decisions)],
+    losses: [...summary.losses, ...trafficLoss(site, facts, decisions, isStandalone)],
     questions: isIdle || stageRefusals.length === 0 ? questions : [],
     kind: "recovery",
     warnings: [
@@ -180,12 +193,30 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ...repair.warnings,
       ...(mayReopen ? outages : []),
       ...keptSettingsWarnings(sources),
-      ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, sources),
+      ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, clustered),
       ...neutronWarnings(site, sources),
     ],
     workFolder: hosts.workFolder,
     rebuilt: rebuilt.map(({ database }) => database),
   };
+}
+
+/** A backup that is not the source, such as a damaged one, may show a conversion that the source has missed. */
+function schemaFields(
+  { hosts, backups = [] }: RecoveryFacts,
+  decisions: readonly Decision[],
+): Pick<Plan, "schemaVersions"> {
+  const rebuilt = decisions.filter(isRebuilt);
+  const usedBy = (key: DatabaseKey): (string | undefined)[] => {
+    const { clusterId } = rebuilt.find((decision) => decision.key === key) ?? {};
+    const own = backups.filter(({ database, cid }) => database === key && cid === clusterId);
+    return own.map(({ schemaVersion }) => schemaVersion);
+  };
+  return expectedSchemas(
+    hosts,
+    rebuilt.map(({ key }) => key),
+    usedBy,
+  );
 }
 
 function relaysEmptySouthbound({ hosts }: RecoveryFacts, decisions: readonly Decision[]): boolean {
@@ -195,13 +226,22 @@ function relaysEmptySouthbound({ hosts }: RecoveryFacts, decisions: readonly Dec
   return running.some(({ clusterId = "" }) => bootstrappedIn(south).includes(clusterId));
 }
 
-function trafficLoss(site: Site, facts: RecoveryFacts, decisions: readonly Decision[]): string[] {
+function trafficLoss(
+  site: Site,
+  facts: RecoveryFacts,
+  decisions: readonly Decision[],
+  isStandalone: boolean,
+): string[] {
   const first = decisions.find((decision) => {
     const backup = restoredBackup(decision);
     return backup !== undefined && (backup.isContinuous !== true || isBehindLastCommit(backup, facts));
   });
   if (first === undefined || awaitsResync(decisions)) return [];
-  return [first.key === "nb" ? newerPortsLoss(site, relaysEmptySouthbound(facts, decisions)) : UNTRANSLATED_PORTS];
+  return [
+    first.key === "nb"
+      ? newerPortsLoss(site, isStandalone || relaysEmptySouthbound(facts, decisions))
+      : UNTRANSLATED_PORTS,
+  ];
 }
 
 function proofsOf(context: PlanContext, decisions: readonly Decision[], { afterProof, staysDown }: NorthdPlan): Step[] {
@@ -211,6 +251,7 @@ function proofsOf(context: PlanContext, decisions: readonly Decision[], { afterP
       decisions.filter(isRebuilt).map(({ key }) => [key, rowsIn(standaloneFile(context, key))]),
     ),
     connectMs: context.connectMs,
+    standalone: context.standalone,
     afterProof,
     databasesOnly: staysDown,
   });

@@ -19,6 +19,7 @@ import type { Server } from "../../survey/server.ts";
 import { hasNoPod, oncePerPod, scaleStep } from "./pods.ts";
 import { rebuildSteps } from "./rebuild-steps.ts";
 import { sharedStop, withSharedEffects } from "./shared-stop.ts";
+import { rebuiltAsStandalone } from "./standalone.ts";
 import { estimateMs } from "./summary.ts";
 
 /** Returns the steps in their order: first end a split brain, then restore service, and then the tolerance of the next fault. */
@@ -63,7 +64,13 @@ export function repairContext(
       .filter(({ view, disk }) => view.hasAnswered || disk?.process === "running")
       .map(({ member }) => ({ member, key })),
   );
-  return { ...contextOf(site, hosts, connectMs), staysStopped: serversToStop(site, decisions), seenRunning };
+  const staysStopped = serversToStop(site, decisions);
+  return {
+    ...contextOf(site, hosts, connectMs),
+    staysStopped,
+    seenRunning,
+    standalone: rebuiltAsStandalone(site, decisions),
+  };
 }
 
 type Discarded = Target & { readonly server: Server; readonly decision: Decision };

@@ -57,7 +57,7 @@ function planForMember(
   const { accept = [], connectMs = 180_000, survey } = options;
   const databases = facts.databases.filter((key) => target.serves.includes(key));
   const findings = new Findings(accept);
-  judgeMembers(site, facts, findings, databases, name);
+  judgeMembers(site, facts, findings, databases, { only: name });
   // The operator has named the member, so the cluster of the others is the one to join, unless the whole site speaks against it.
   const others = {
     ...observation,

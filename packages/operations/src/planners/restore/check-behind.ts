@@ -3,8 +3,10 @@ import { plural } from "@ovnha/client/util/plural";
 import { hostFacts, type RestoreFacts, type RowReference, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import type { Findings } from "../findings.ts";
+import { timeText } from "../recover/time-text.ts";
+import { isCopyOfMemberFile, membersFile } from "./current.ts";
 import type { Restore } from "./decide.ts";
-import { ovnha } from "@ovnha/cluster/internal";
+import { ovnha, type Sentences } from "@ovnha/cluster/internal";
 
 type File = Pick<RowReference, "what" | "cid" | "index" | "isSetAside">;
 
@@ -13,16 +15,52 @@ const REMEDY = {
   command: ovnha("recover"),
 };
 
-export function checkBehind({ facts, current, options }: Restore, findings: Findings, source: SourceFacts): void {
+/**
+ * Newer data on the members is a refusal, unless the operator has asked to go back: with `--at`, or with the flag that a restore
+ * over a working database needs. For example, two members are lost, and the survivor has a day's writes that last night's backup
+ * lacks. Restoring that backup is refused, and the remedy is a recovery.
+ */
+export function checkBehind(restore: Restore, findings: Findings, source: SourceFacts): void {
+  const { current, options } = restore;
+  const isRollback = source.gaps !== undefined || options.accept?.includes("STILL_ALIVE") === true;
+  const isAsked = isRollback || current[source.database].quorum !== "lost";
+  if (!isAsked) checkStandaloneFile(restore, findings, source);
+  checkLogs(restore, findings, source, isAsked);
+}
+
+/** A standalone file has no log index, so its modification time is compared. */
+function checkStandaloneFile({ facts, current }: Restore, findings: Findings, source: SourceFacts): void {
+  const { database: key, path, takenMs } = source;
+  const { member = "", cid, what } = membersFile(facts, key) ?? {};
+  const { modifiedMs = 0 } = hostFacts(facts, member, key)?.file ?? {};
+  // A running server needs the operator's consent in any case.
+  const isUnjudged = cid !== undefined || current[key].servers.length > 0;
+  if (isUnjudged || modifiedMs <= takenMs || isCopyOfMemberFile(facts, key)) return;
+  findings.refuse(
+    "SOURCE_BEHIND",
+    `${what} was last written at ${timeText(modifiedMs)}, but ${path} ends at ${timeText(takenMs)}. The later writes will be lost`,
+    "to keep them, start the server, or copy that file to this machine and restore the copy",
+  );
+}
+
+function checkLogs(
+  { facts, current, options }: Restore,
+  findings: Findings,
+  given: SourceFacts,
+  isAsked: boolean,
+): void {
+  // The entries that are not marked as committed have a check of their own.
+  const source = { ...given, index: given.index === undefined ? undefined : given.index + given.uncommitted };
   const { database: key, path, cid, index } = source;
   if (cid === undefined) return;
+  const report = (text: string, remedy: Sentences): void =>
+    isAsked ? findings.warn("SOURCE_BEHIND", text, remedy) : findings.refuse("SOURCE_BEHIND", text, remedy);
   const servers = current[key].servers.filter((server) => server.cid === cid);
   // The member that is furthest ahead has all the entries that the others would lose.
   const applied = Math.max(0, ...servers.map((server) => server.index ?? 0));
   const ahead = servers.find((server) => server.index === applied);
   if (ahead !== undefined && index !== undefined && applied > index)
-    findings.warn(
-      "SOURCE_BEHIND",
+    report(
       `${ahead.name} is at log index ${applied}, but ${path} ends at ${index}, ` +
         `so ${plural(applied - index, "log entry", "log entries")} will be lost`,
       {
@@ -44,7 +82,8 @@ export function checkBehind({ facts, current, options }: Restore, findings: Find
   const isCovered = current[key].quorum !== "lost" || (isReplaced && options.accept?.includes("SOURCE_CLUSTER"));
   if (!isCovered && (isReplaced || newer.some(({ isSetAside }) => isSetAside)))
     findings.refuse("SOURCE_BEHIND", text, REMEDY);
-  else if (newest.cid !== cid || servers.length === 0) findings.warn("SOURCE_BEHIND", text, REMEDY);
+  else if (newest.cid !== cid) findings.warn("SOURCE_BEHIND", text, REMEDY);
+  else if (servers.length === 0 || (!isAsked && applied <= (index ?? 0))) report(text, REMEDY);
 }
 
 /** Returns the files on the members that are ahead of the source, the newest first. */

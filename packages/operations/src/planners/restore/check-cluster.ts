@@ -7,7 +7,9 @@ import { hostFacts } from "../../survey/facts.ts";
 import { namesOf } from "../../survey/server.ts";
 import { type Findings, whyNoFileExchange } from "../findings.ts";
 import { serving } from "../../steps/context.ts";
-import type { Restore } from "./decide.ts";
+import { hasStandbys, standbysRefusal } from "../../steps/storage-model.ts";
+import { isCopyOfMemberFile, membersFile } from "./current.ts";
+import { modelEvidence, type Restore } from "./decide.ts";
 import { ovnha } from "@ovnha/cluster/internal";
 
 /** Judges the cluster as a whole: its size, its commands and its layout. */
@@ -28,7 +30,7 @@ export function judgeCluster(restore: Restore, findings: Findings): void {
         `a cluster of ${size} members tolerates no more failures than a cluster of ${size - 1}`,
         "use an odd number of members",
       );
-  if (cleared.length > 0 && profile.form !== "standalone")
+  if (cleared.length > 0 && !restore.canClear)
     findings.refuse(
       "NO_COMMANDS",
       `the ${profile.name} profile cannot create an empty Southbound database`,
@@ -40,6 +42,7 @@ export function judgeCluster(restore: Restore, findings: Findings): void {
       if (obstacle !== undefined) findings.refuse("NO_COMMANDS", obstacle.text, obstacle.remedy);
     }
   for (const key of databases) {
+    if (restore.standalone.includes(key)) continue;
     judgeLayout(restore, findings, key);
     checkCertificates(restore, findings, key);
   }
@@ -57,7 +60,8 @@ function checkCertificates({ site: { members }, facts }: Restore, findings: Find
 }
 
 /** A restore makes a cluster of all members. Servers that run in another way would not start as its members. */
-function judgeLayout({ current }: Restore, findings: Findings, key: DatabaseKey): void {
+function judgeLayout(restore: Restore, findings: Findings, key: DatabaseKey): void {
+  const { site, facts, current } = restore;
   const named = (model: string): string => namesOf(current[key].servers.filter((server) => server.model === model));
   if (named("relay") !== "")
     findings.refuse(
@@ -65,7 +69,13 @@ function judgeLayout({ current }: Restore, findings: Findings, key: DatabaseKey)
       `${named("relay")}: relays have no ${DATABASE_NAMES[key]} database file to restore`,
       { text: 'list the Raft members in the site file, and mark each relay with "relay: true"', needs: "site-file" },
     );
-  if (named("standalone") !== "" && named("clustered") === "")
+  const evidence = modelEvidence(restore, key);
+  const hasRows = evidence.present.includes("standalone") && membersFile(facts, key) !== undefined;
+  const isConversion = named("standalone") === "" && isCopyOfMemberFile(facts, key);
+  if (!isConversion && hasStandbys(site, key, evidence, hasRows)) {
+    const { code, text, remedy } = standbysRefusal(key);
+    findings.refuse(code, text, remedy);
+  } else if (named("standalone") !== "" && named("clustered") === "")
     findings.refuse(
       "STILL_ALIVE",
       `${DATABASE_NAMES[key]} is running standalone on ${named("standalone")}. ` +
@@ -83,7 +93,13 @@ export function judgeAlive({ site, current }: Restore, findings: Findings, key: 
   const leader = connected.find((server) => server.leader);
   const size = serving(site, key).length;
   const clusters = new Set(connected.map(({ cid }) => cid)).size;
-  if (quorum === "present" && clusters > 1)
+  if (quorum === "present" && connected.length === 0)
+    findings.refuse(
+      "STILL_ALIVE",
+      `${DATABASE_NAMES[key]} is still running on ${namesOf(servers)}. A restore loses all writes newer than the restored file`,
+      "if you do want to roll back, take a backup first",
+    );
+  else if (quorum === "present" && clusters > 1)
     findings.refuse(
       "STILL_ALIVE",
       `${DATABASE_NAMES[key]} is split into ${clusters} working clusters. A restore loses all their writes that the restored file lacks`,

@@ -31,10 +31,23 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
   for (const source of sources) {
     const { database: key, databaseName, takenMs, alternative, isContinuous, truncation, beforeRollback } = source;
     if (truncation !== undefined)
-      findings.warn(
+      findings.refuse(
         "SOURCE_BEHIND",
         `${source.path}: ${truncation}`,
         "if the original file still exists, copy it again",
+      );
+    if (source.lastCurrent !== undefined)
+      findings.refuse(
+        "SOURCE_BEHIND",
+        `${source.path} is from a standby or a relay, so it may lack writes that the backup from ${timeText(source.lastCurrent.takenMs)} has`,
+        {
+          text: "to restore that backup, run {command}",
+          command: ovnha(
+            "restore",
+            ...sources.map((one) => one.lastCurrent?.path ?? one.path),
+            ...acceptedRisks(current, sources),
+          ),
+        },
       );
     if (beforeRollback !== undefined)
       findings.warn(

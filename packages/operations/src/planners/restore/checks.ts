@@ -27,7 +27,7 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
   checkContinuous(restore, findings);
   checkSchema(facts, findings);
   judgeRows(facts, findings);
-  judgeMembers(site, facts, findings, databases);
+  judgeMembers(site, facts, findings, databases, { standalone: restore.standalone });
   judgeCluster(restore, findings);
 
   // The members have no data that the operator would rather keep.
@@ -45,15 +45,19 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
   // The site works afterwards.
   checkNorthbound(restore, findings);
   findings.warnings.push(...keptSettingsWarnings(sources));
-  if (options.electionTimerMs === undefined) findings.warnings.push(...timerWarnings(site, facts, sources));
+  const clustered = sources.filter(({ database }) => !restore.standalone.includes(database));
+  if (options.electionTimerMs === undefined) findings.warnings.push(...timerWarnings(site, facts, clustered));
   checkEarlierPlans(restore, findings);
   const [first] = site.members;
-  if (first !== undefined) judgeVersions(facts, first.name, site.profile.form !== "cluster", findings);
+  if (first !== undefined)
+    judgeVersions(facts, first.name, site.profile.form !== "cluster", findings, restore.standalone);
   return findings;
 }
 
-/** A source that ends before the requested time would discard writes that the operator has asked to keep. */
-function checkReach(findings: Findings, { databaseName, endsEarly }: SourceFacts): void {
+/** A source that ends before the requested time, or has a gap, would discard writes that the operator has asked to keep. */
+function checkReach(findings: Findings, { databaseName, endsEarly, gaps = [] }: SourceFacts): void {
+  for (const gap of gaps)
+    findings.refuse("SOURCE_ENDS_EARLY", gap, "choose another time, or a file that is known to cover this one");
   if (endsEarly === undefined) return;
   const { endMs, atMs } = endsEarly;
   findings.refuse(
@@ -82,7 +86,8 @@ function checkStage(restore: Restore, findings: Findings, given: readonly Source
   // A confirmation that is given twice must not lead to another restore of Northbound.
   const isRepeated = facts.records?.some(({ awaitsResync }) => awaitsResync) === true;
   const restoresNorthbound = !isRepeated && given.some(({ database }) => database === "nb");
-  findings.blockers.push(...stageBlockers(site, facts.records, options, { restoresNorthbound, relaysEmptySouthbound }));
+  const scope = { restoresNorthbound, relaysEmptySouthbound, isStandalone: restore.standalone.length > 0 };
+  findings.blockers.push(...stageBlockers(site, facts.records, options, scope));
 }
 
 function checkEarlierPlans({ facts, stage, finished }: Restore, findings: Findings): void {

@@ -1,11 +1,13 @@
 /** Decides what a restore replaces. The checks and the steps both follow from this decision, and neither changes it. */
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import { openRecords, type PlanRecord } from "../../plan/record.ts";
+import { type ModelEvidence, standaloneDatabases } from "../../steps/storage-model.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { withProtocolInUse } from "../../survey/protocol.ts";
 import { hasSouthboundRelays } from "../../survey/relays.ts";
-import { type CurrentDatabase, currentDatabase } from "./current.ts";
+import { STANDALONE } from "../../survey/server.ts";
+import { type CurrentDatabase, currentDatabase, presentModels } from "./current.ts";
 import type { RestoreOptions } from "./options.ts";
 
 export interface Restore {
@@ -25,6 +27,12 @@ export interface Restore {
   readonly cleared: readonly DatabaseKey[];
   /** The restored and the cleared databases. */
   readonly databases: readonly DatabaseKey[];
+  /** Those of `databases` that stay standalone. */
+  readonly standalone: readonly DatabaseKey[];
+  /** The start script creates a cluster, whose log index starts over, so that clients reject it until they are reset. */
+  readonly needsClientReset: boolean;
+  /** The start script creates a database that has no file. */
+  readonly canClear: boolean;
   /** The interrupted plans that this restore finishes. */
   readonly finished: readonly PlanRecord[];
   /** The site has Southbound relays, and a newly bootstrapped Southbound is running. */
@@ -41,11 +49,11 @@ export function decideRestore(given: Site, surveyed: RestoreFacts, options: Rest
   const cleared: DatabaseKey[] = options.rebuildSouthbound === true && !restored.includes("sb") ? ["sb"] : [];
   const databases = [...restored, ...cleared];
 
-  // Kube-OVN's start script creates a cluster only on the first node, so it is used only for a new, empty Southbound.
-  const form = given.profile.pods === undefined || cleared.length > 0 ? given.profile.form : "cluster";
+  const knownIds = options.clusterIds ?? { ...given.expected?.clusterIds, ...facts.clusterIds };
+  const standalone = standaloneDatabases(given, databases, (key) => modelEvidence({ facts, knownIds }, key));
+  const form = usesStartScript(given, cleared, standalone) ? given.profile.form : "cluster";
   const site = { ...withSchemesInUse(given, surveyed), profile: { ...given.profile, form } };
   const current = { nb: currentDatabase(site, facts, "nb"), sb: currentDatabase(site, facts, "sb") };
-  const knownIds = options.clusterIds ?? { ...site.expected?.clusterIds, ...facts.clusterIds };
 
   // While another database needs a recovery, the records stay open for it, and ovn-northd stays as those plans left it.
   const open = openRecords(facts.records ?? []);
@@ -63,9 +71,35 @@ export function decideRestore(given: Site, surveyed: RestoreFacts, options: Rest
     sources,
     cleared,
     databases,
+    standalone,
+    needsClientReset: form !== "cluster" || cleared.some((key) => !standalone.includes(key)),
+    canClear: given.profile.form === "standalone",
     finished,
     relaysEmptySouthbound,
   };
+}
+
+/** Returns what the survey shows about the storage model of a database. */
+export function modelEvidence(
+  { facts, knownIds }: Pick<Restore, "facts" | "knownIds">,
+  key: DatabaseKey,
+): ModelEvidence {
+  const known = knownIds[DATABASE_NAMES[key]];
+  return {
+    present: presentModels(facts, key),
+    hasKnownCluster: known !== undefined && !known.startsWith(STANDALONE),
+    source: facts.sources.find(({ database }) => database === key),
+  };
+}
+
+/**
+ * Kube-OVN's start script creates a cluster from a standalone file only on the first node, so it is used only together with a new,
+ * empty Southbound. On a single master, recent versions would serve that file as it is.
+ */
+function usesStartScript(site: Site, cleared: readonly DatabaseKey[], standalone: readonly DatabaseKey[]): boolean {
+  if (standalone.length > 0) return false;
+  if (site.profile.pods === undefined) return true;
+  return cleared.length > 0 && (site.members.length > 1 || site.platform?.masters?.onEmptyDisk === "cluster");
 }
 
 /** A Raft address that the site file spells out stays, because a restore is also a way to move a cluster to TLS. */

@@ -9,6 +9,7 @@ import { relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { type Findings, refusalOfPlatform } from "../findings.ts";
 import { AWAITED, newerPortsLoss, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { neutronWarnings } from "../neutron.ts";
+import { expectedSchemas } from "../schemas.ts";
 import { checkRestore } from "./checks.ts";
 import { decideRestore, type Restore, replacedClusters } from "./decide.ts";
 import type { RestoreOptions } from "./options.ts";
@@ -25,9 +26,11 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
   const findings = checkRestore(restore, surveyed.sources);
   const { steps, ...northd } = restoreSteps(restore);
 
-  const { site, facts, stage, sources, databases, finished } = restore;
+  const { site, facts, stage, sources, databases, standalone, finished } = restore;
   const placesAllFiles = site.profile.form === "cluster";
-  const traffic = databases.includes("nb") ? newerPortsLoss(site, restore.relaysEmptySouthbound) : UNTRANSLATED_PORTS;
+  const needsOneStage = restore.relaysEmptySouthbound || standalone.length > 0;
+  const traffic = databases.includes("nb") ? newerPortsLoss(site, needsOneStage) : UNTRANSLATED_PORTS;
+  const isStandalone = standalone.length > 0 && standalone.length === databases.length;
   return {
     format: "ovnha-plan",
     formatVersion: PLAN_VERSION,
@@ -36,10 +39,13 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
     kind: "restore",
     title:
       `Restore ${sources.map(({ database }) => DATABASE_NAMES[database]).join(" and ")} on ` +
-      `${plural(site.members.length, "member")} from ${facts.sources.map(({ path }) => path).join(" and ")}`,
+      `${plural(site.members.length, isStandalone ? "standalone member" : "member")} from ${facts.sources.map(({ path }) => path).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
     ...clusterFields(restore),
     ...northd.fields,
+    ...expectedSchemas(facts, databases, (key) =>
+      (facts.references ?? []).map(({ database, schemaVersion }) => (database === key ? schemaVersion : undefined)),
+    ),
     ...(stage === "nb" && { next: secondStage(restore, surveyed.sources, findings) }),
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
@@ -56,7 +62,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
     members: site.members.map(({ name, addresses }, index) => ({
       name,
       where: facts.members.find((member) => member.name === name)?.where ?? "",
-      addresses,
+      addresses: isStandalone ? {} : addresses,
       bootstraps: !placesAllFiles && index === 0,
       hadFiles: hadFiles(facts, name, databases),
     })),
@@ -69,7 +75,8 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
         `schema ${source.schemaVersion ?? "version unknown"}, dated ${new Date(source.takenMs).toISOString()}`,
       sha256: source.sha256,
     })),
-    clients: placesAllFiles ? [] : site.profile.clients,
+    clients: restore.needsClientReset ? site.profile.clients : [],
+    ...(standalone.length > 0 && { standalone: standalone.map((key) => DATABASE_NAMES[key]) }),
     losses: ["all writes newer than the restored data", ...(stage === "nb" ? [] : [traffic])],
     ...refusalOfPlatform(site),
   };

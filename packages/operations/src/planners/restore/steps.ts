@@ -6,7 +6,7 @@ import { type Instance, names, northdSituation } from "../../northd/state.ts";
 import { rowsIn } from "../../plan/places.ts";
 import { serverRef } from "../../plan/server.ts";
 import { type Check, observed, type Step } from "../../plan/step.ts";
-import { contextOf, type PlanContext, serving, type Target } from "../../steps/context.ts";
+import { contextOf, createsCluster, type PlanContext, serving, type Target } from "../../steps/context.ts";
 import { newClusterSteps, thawStep } from "../../steps/new-cluster.ts";
 import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
@@ -15,6 +15,7 @@ import { restoredTimerMs } from "../../survey/election-timer.ts";
 import { hadFiles, hostFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { AWAIT_STEP } from "../northbound-first.ts";
+import { presentModels } from "./current.ts";
 import { otherClusters, type Restore, replacedClusters } from "./decide.ts";
 
 /** How long the operator's consent to replace a working cluster lasts. */
@@ -22,10 +23,14 @@ const CONSENT_MS = 24 * 3_600_000;
 
 /** Returns all steps, together with the findings and plan fields for ovn-northd. */
 export function restoreSteps(restore: Restore): NorthdPlan {
-  const { site, facts, stage, sources, databases, finished } = restore;
-  const { form, clients, control } = site.profile;
+  const { site, facts, stage, sources, databases, standalone, finished } = restore;
+  const { clients, control } = site.profile;
   const clusters = sources.map((source) => newCluster(restore, source));
-  const context = { ...contextOf(site, facts, connectMs(restore, clusters)), staysStopped: otherNorthbound(restore) };
+  const context = {
+    ...contextOf(site, facts, connectMs(restore, clusters)),
+    staysStopped: otherNorthbound(restore),
+    standalone,
+  };
 
   const isOwn = (key: DatabaseKey, id: string): boolean =>
     !facts.accidental?.includes(id) && !replacedClusters(restore, key).discarded.includes(id);
@@ -42,7 +47,7 @@ export function restoreSteps(restore: Restore): NorthdPlan {
   const instances = [...running, ...(needs.resume ?? []), ...(needs.start ?? [])];
   const steps = [
     ...northd.steps,
-    ...(form === "cluster" || clients.length === 0 ? [] : [clientsStep(clients.length)]),
+    ...(restore.needsClientReset && clients.length > 0 ? [clientsStep(clients.length)] : []),
     ...(stage === "nb" ? [AWAIT_STEP] : []),
     ...verificationSteps(restore, context, instances, northd.staysDown),
   ];
@@ -65,7 +70,11 @@ function databaseSteps(restore: Restore, context: PlanContext, clusters: readonl
     }),
     ...(!freezes && finished.some(({ isFrozen }) => isFrozen) ? [thawStep(context)] : []),
     ...databases.map((key) =>
-      togetherStep(context, key, site.profile.form === "cluster" ? context.ids.cid(key) : undefined),
+      togetherStep(
+        context,
+        key,
+        createsCluster(context, key) && !cleared.includes(key) ? context.ids.cid(key) : undefined,
+      ),
     ),
     backupStep(context, databases, files),
   ];
@@ -73,7 +82,7 @@ function databaseSteps(restore: Restore, context: PlanContext, clusters: readonl
 
 /** Verifies the new clusters. If one of the ovn-northd `instances` can be queried afterwards, it verifies the rest of the site too. */
 function verificationSteps(
-  { site, facts, stage, sources, databases }: Restore,
+  { site, facts, stage, sources, databases, standalone }: Restore,
   context: PlanContext,
   instances: readonly Instance[],
   northdStaysDown: boolean,
@@ -88,7 +97,10 @@ function verificationSteps(
     return server === undefined ? startsAll && file !== undefined : hasNorthd && server.connected;
   };
   const members = (key: DatabaseKey): string[] => names(serving(site, key)).filter((name) => willServe(name, key));
+  const isStandalone = (key: DatabaseKey): boolean =>
+    databases.includes(key) ? standalone.includes(key) : presentModels(facts, key).join() === "standalone";
   return proofSteps(site, {
+    standalone: DATABASE_KEYS.filter(isStandalone),
     members: { nb: members("nb"), sb: stage === "nb" ? [] : members("sb") },
     counted: Object.fromEntries(sources.map(({ database }) => [database, rowsIn(standaloneFile(context, database))])),
     databasesOnly: stage === "nb" || !hasNorthd || northdStaysDown,
@@ -121,8 +133,8 @@ function connectMs({ facts, options }: Restore, clusters: readonly NewCluster[])
 }
 
 /** Checks that a lost cluster has not come back. If it was not lost, the plan has already needed the operator's consent. */
-function stillLost({ site, facts, current }: Restore, key: DatabaseKey): Check {
-  const servers = serving(site, key).map((member) => serverRef(member, key));
+function stillLost({ site, facts, current, standalone }: Restore, key: DatabaseKey): Check {
+  const servers = serving(site, key).map((member) => serverRef(member, key, standalone));
   return { kind: "lost", servers, ...(current[key].quorum !== "lost" && { acceptedUntilMs: facts.atMs + CONSENT_MS }) };
 }
 

@@ -50,7 +50,7 @@ async function ofMembers(
     const host = hosts.get(name);
     if (host === undefined || signal?.aborted === true) break;
     const counted = await countRows(host, file, sizeBytes).catch(() => undefined);
-    if (counted !== undefined) return { database, what: `${name}'s file ${file}`, cid, ...counted };
+    if (counted !== undefined) return { database, member: name, what: `${name}'s file ${file}`, cid, ...counted };
   }
   return undefined;
 }

@@ -110,6 +110,7 @@ async function backup(
     at: HERE,
     path,
     kind: "backup",
+    ...(manifest.source.model === "standalone" && { isFromStandalone: true }),
     databaseName: database,
     schemaVersion: schema.version,
     sizeBytes: digest.bytes,

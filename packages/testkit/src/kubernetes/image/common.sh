@@ -23,6 +23,15 @@ flag() {
 
 control() { ovn-appctl --timeout=10 --target="/var/run/ovn/ovn$1_db.ctl" "${@:2}"; }
 
+# raft_status KEY: the output of cluster/status. A standalone server that answers counts as a leader.
+raft_status() {
+  if [[ $NODE_IPS != *,* ]] && ovsdb-tool db-is-standalone "/etc/ovn/ovn$1_db.db"; then
+    control "$1" ovsdb-server/list-dbs >/dev/null && echo "Role: leader"
+  else
+    control "$1" cluster/status "${schema[$1]}"
+  fi
+}
+
 # server_column KEY ADDRESS COLUMN [SECONDS]: a server's reply about its database's row in _Server.
 server_column() {
   local ask="{\"op\":\"select\",\"table\":\"Database\",\"columns\":[\"$3\"],\"where\":[[\"name\",\"==\",\"${schema[$1]}\"]]}"

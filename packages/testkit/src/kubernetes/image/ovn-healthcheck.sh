@@ -4,6 +4,6 @@ set -eu
 . /kube-ovn/common.sh
 [ -e "/proc/$(</var/run/ovn/ovn-northd.pid)" ]
 for key in nb sb; do
-  status=$(control $key cluster/status "${schema[$key]}")
+  status=$(raft_status $key)
   case $status in *"Status: failed"* | *"Status: joining"* | *"Status: disconnected"*"Role: candidate"*) echo "$key has no quorum" && exit 1 ;; esac
 done

@@ -74,6 +74,15 @@ check_clustered_file() {
   set_aside "$header" invalid
 }
 
+# Prints the storage model of each database file. A header file counts as a clustered one.
+storage_models() {
+  local file
+  for file in /etc/ovn/ovn?b_db.{db,hdr}; do
+    [ -e "$file" ] || continue
+    if [[ $file == *.db ]] && ovsdb-tool db-is-standalone "$file"; then echo standalone; else echo clustered; fi
+  done
+}
+
 # create_listener KEY ADDRESS
 create_listener() {
   local config=/etc/ovn/ovn$1_local_config.db

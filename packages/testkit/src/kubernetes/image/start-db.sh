@@ -16,6 +16,13 @@ trap '$ctl stop_northd; exit 0' EXIT
 [[ ,$NODE_IPS, == *,$POD_IP,* ]] || { echo "host ip $POD_IP not in env NODE_IPS $NODE_IPS"; exit; }
 
 $ctl stop_northd
+# A single master has standalone databases, unless it has Raft files already.
+models=$(storage_models)
+if [[ $NODE_IPS != *,* && $models == *standalone* && $models == *clustered* ]]; then
+  echo "one database is clustered, and the other is standalone" && exit
+fi
+is_alone=false
+[[ $NODE_IPS == *,* || $models == *clustered* ]] || is_alone=true
 prepare nb "$listen"
 prepare sb "$listen"
 
@@ -23,7 +30,8 @@ declare -A leader=([nb]=$(leader_among nb "$NODE_IPS") [sb]=)
 [ -z "${leader[nb]}" ] || leader[sb]=$(leader_among sb "$NODE_IPS")
 options=(--ovn-manage-ovsdb=no)
 for key in nb sb; do
-  options+=("--db-$key-"{"cluster-local-addr=$(host "$POD_IP")","addr=[$listen]",cluster-{local,remote}-proto=$scheme,use-remote-in-db=no,election-timer=5000})
+  options+=("--db-$key-"{"addr=[$listen]",use-remote-in-db=no})
+  $is_alone || options+=("--db-$key-"{"cluster-local-addr=$(host "$POD_IP")",cluster-{local,remote}-proto=$scheme,election-timer=5000})
   options+=("--ovn-northd-$key-db=$(remotes "$NODE_IPS" "${client_port[$key]}")")
   # Without this option, ovn-ctl creates a cluster if it finds no file or a standalone one.
   if [ -n "${leader[nb]}" ] || [ "$POD_IP" != "$first" ]; then

@@ -42,7 +42,7 @@ others=,$NODE_IPS,
 others=${others/,$POD_IP,/,}
 written=
 while :; do
-  if nb=$(control nb cluster/status OVN_Northbound) && sb=$(control sb cluster/status OVN_Southbound) &&
+  if nb=$(raft_status nb) && sb=$(raft_status sb) &&
     northd=$(ovn-appctl --timeout=10 --target=ovn-northd status); then
     keep_header nb "$nb"
     keep_header sb "$sb"

@@ -1,8 +1,8 @@
 /** Reads what Kubernetes says about the masters of Kube-OVN. */
 import type { KubeOvnMasters, MasterNode } from "../../../site/masters.ts";
-import { databaseContainers, unknownImage } from "../leader-checker.ts";
+import { databaseContainers, unknownImage, versionOfImage } from "../leader-checker.ts";
 import { needsLabel, nodeSelectorsOf, parseNodes } from "../master-nodes.ts";
-import type { Cluster } from "../own-pods.ts";
+import { type Cluster, mainContainer } from "../own-pods.ts";
 import type { Workload, Workloads } from "../workloads.ts";
 import { kubectlGet, skipUnreadable } from "./kubectl-get.ts";
 
@@ -20,7 +20,15 @@ export async function readMasters(
     clients,
     isRollingOut: databaseContainers(pods).some((container) => container.addresses.join() !== addresses.join()),
     unknownImage: unknownImage([...pods, { spec: central.podSpec }]),
+    onEmptyDisk: addresses.length > 1 ? "cluster" : modelOfOneMaster(central),
   };
+}
+
+/** Since v1.17.0, a single address in `NODE_IPS` means standalone databases, unless the node has clustered files. */
+function modelOfOneMaster(central: Workload): KubeOvnMasters["onEmptyDisk"] {
+  const version = versionOfImage(mainContainer(central).image ?? "");
+  if (version === undefined) return undefined;
+  return version.localeCompare("1.17.0", "en", { numeric: true }) < 0 ? "cluster" : "standalone";
 }
 
 async function labelledNodes(at: Cluster, central: Workload, signal?: AbortSignal): Promise<MasterNode[] | undefined> {

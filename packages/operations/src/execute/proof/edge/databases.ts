@@ -33,7 +33,8 @@ export async function proveWrite(servers: readonly ServerRef[], context: Context
   // The leader may be a member that the plan could not count on. The write shows that there is one.
   const apart = await lookTogether(servers, undefined, context, false);
   if (apart !== undefined || server === undefined) throw new Error(apart);
-  const members = `${server.databaseName}: one leader, ${plural(servers.length, "member")} connected`;
+  const state = server.isStandalone ? "standalone" : `one leader, ${plural(servers.length, "member")} connected`;
+  const members = `${server.databaseName}: ${state}`;
   try {
     const target = await findTarget(callOf(server, context), server.databaseName);
     if (typeof target === "string") await writeAndDelete(server, context);

@@ -13,7 +13,7 @@ type Selection = {
   readonly searched?: SearchedSite | undefined;
 };
 
-/** Returns the source with its `alternative` and `beforeRollback`, if the backup directory has them. */
+/** Returns the source with its `alternative`, `beforeRollback` and `lastCurrent`, if the backup directory has them. */
 export async function withAlternative(source: SourceFacts, { isNamed, searched }: Selection): Promise<SourceFacts> {
   const directories = [backupDirectoryOf(source.path), ...(searched === undefined ? [] : backupDirectories(searched))];
   const { entries, elsewhere } = await readStores([directoryStore(directories)], source.databaseName, searched);
@@ -23,7 +23,12 @@ export async function withAlternative(source: SourceFacts, { isNamed, searched }
   const { takenMs: sourceMs, startMs = sourceMs } = source;
   const isBefore = dropMs !== undefined && startMs <= dropMs;
   const lost = isBefore ? undefined : before.find(({ endMs }) => sourceMs - endMs < YOUNG_MS);
-  const known = lost === undefined ? source : { ...source, beforeRollback: { path: lost.path, takenMs: lost.endMs } };
+  const current = isNamed ? undefined : currentBeside(source, entries);
+  const known = {
+    ...source,
+    ...(lost && { beforeRollback: { path: lost.path, takenMs: lost.endMs } }),
+    ...(current && { lastCurrent: { path: current.path, takenMs: current.endMs } }),
+  };
   const subject = { clusterId: source.cid, index: source.index, isContinuous: source.isContinuous === true };
   const alternativeIn = (offered: readonly CatalogueEntry[]): CatalogueEntry | undefined =>
     new SiteCatalogue(offered, { own: [source.cid], elsewhere }, Date.now()).alternativeTo(subject);
@@ -37,4 +42,10 @@ export async function withAlternative(source: SourceFacts, { isNamed, searched }
   const isAfterRollback = isBefore && own.includes(found) && !before.includes(found);
   const alternative = { path, takenMs, cid, index, isDeclined: isNamed, ...(isAfterRollback && { isAfterRollback }) };
   return { ...known, alternative };
+}
+
+/** Returns the last backup of an active server, if the source may be stale and no log index shows which of the two is ahead. */
+function currentBeside({ path, index }: SourceFacts, entries: readonly CatalogueEntry[]): CatalogueEntry | undefined {
+  if (index !== undefined || entries.find((entry) => entry.path === path)?.trust !== "stale") return undefined;
+  return entries.filter(({ trust }) => trust === "verified").toSorted((a, b) => b.endMs - a.endMs)[0];
 }

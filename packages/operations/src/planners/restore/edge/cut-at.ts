@@ -15,7 +15,7 @@ export type SourceAt = SourceFacts & {
   readonly place: string;
   /** The time of the last write that it has, in ms since 1970. */
   readonly lastWriteMs: number;
-  /** Why it may not be the state of that moment. */
+  /** Why it may not be the state of that moment. `planRestore` refuses it then, unless `SOURCE_ENDS_EARLY` is accepted. */
   readonly warnings: readonly string[];
 };
 
@@ -58,8 +58,7 @@ export async function cutAt(
   const warnings = [...doubts];
   if (misdated > 0)
     warnings.push(
-      `the restore also loses ${plural(misdated, "write")} dated before the requested time. ` +
-        "Check that the members' clocks agree",
+      `the restore also loses ${plural(misdated, "write")} dated before the requested time, because the members' clocks disagree`,
     );
   const source: SourceAt = {
     ...(await readSource(path, { signal })),
@@ -68,6 +67,7 @@ export async function cutAt(
     lastWriteMs: state.dateMs,
     endsEarly: mayEndEarly ? { endMs: state.dateMs, atMs } : undefined,
     warnings,
+    gaps: warnings,
   };
   if (stream !== undefined) {
     const { electionTimerMs } = stream;

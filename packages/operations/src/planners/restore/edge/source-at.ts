@@ -132,7 +132,8 @@ async function fromFile(path: string, options: SourceAtOptions): Promise<SourceA
     return { ...source, left: whole.left };
   }
   const endMs = whole.takenMs;
-  if (endMs <= atMs) return { ...whole, place: path, lastWriteMs: endMs, endsEarly: { endMs, atMs }, warnings: [] };
+  if (endMs <= atMs)
+    return { ...whole, place: path, lastWriteMs: endMs, endsEarly: { endMs, atMs }, warnings: [], gaps: [] };
   const others = await readableEntries([backupDirectoryOf(path)], whole.databaseName);
   throw unreached(atMs, [`${path} is a backup taken at ${timeText(whole.takenMs)}`], [backupHint(others, atMs)]);
 }
