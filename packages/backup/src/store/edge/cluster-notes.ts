@@ -23,7 +23,7 @@ export type AcceptanceNote = {
   readonly database: string;
   readonly clusterId?: string | undefined;
   readonly acceptedMs: number;
-  /** The rows of each table at that time, if a server was running. They show a later loss, which the acceptance does not cover. */
+  /** The rows of each table at that time, if they could be read. They show a later loss, which the acceptance does not cover. */
   readonly rows?: Readonly<Record<string, number>> | undefined;
 };
 

@@ -69,6 +69,26 @@ describe.skipIf(realOvs() === "skip")("accept", { timeout: 240_000 }, () => {
     expect(await writesOn(await lab.leader())).toEqual(expect.arrayContaining(lab.acknowledged.nb));
   });
 
+  test("admits a rollback of all members, after which the backups are good and doctor is quiet", async () => {
+    await using site = await startGuarded(1);
+    const { lab, ovnha, guards } = site;
+    const server = lab.server("m1");
+    copyFileSync(server.file, `${server.file}.snapshot`);
+    const names = Array.from({ length: 200 }, (_, index) => `later${index}`);
+    await server.transact(names.map((name) => ({ op: "insert", table: "Logical_Switch", row: { name } })));
+    expect(await ovnha("backup", "take")).toMatchObject({ code: 0 });
+    await guards();
+    await site.stopAll();
+    renameSync(`${server.file}.snapshot`, server.file);
+
+    expect(await ovnha("recover", "--yes")).toMatchObject({ code: 1, out: expect.stringContaining("ovnha accept") });
+    expect(await ovnha("accept", "--yes")).toMatchObject({ code: 0, out: expect.stringContaining("200 named rows") });
+    expect(await guards()).toEqual([0]);
+    expect(await ovnha("recover", "--yes")).toMatchObject({ code: 0 });
+    expect(await ovnha("backup", "take")).toMatchObject({ code: 0 });
+    expect((await ovnha("doctor")).out).not.toMatch(/backup-shrank|content-lost|data-replaced/);
+  });
+
   test("needs an ID in a split brain, and recover then discards the other side without a flag", async () => {
     await using site = await startGuarded(3);
     const { lab, ovnha } = site;

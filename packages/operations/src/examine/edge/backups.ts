@@ -5,6 +5,7 @@ import {
   isContinuous,
   listStreams,
   type ManifestEntry,
+  readAcceptance,
   readUploadLags,
   SiteCatalogue,
   totalRows,
@@ -30,11 +31,15 @@ export async function readBackups(
   const entries = await entriesIn(site.backups);
   const lagOf = await readStreamLags(site.backups, entries.filter(isContinuous));
   const uploads = site.offsite === undefined ? undefined : await readUploadLags(site.backups, site.offsite);
-  return databases.flatMap((seen): BackupSample[] => {
+  const directory = site.backups;
+  const acceptances = await Promise.all(databases.map(({ database }) => readAcceptance(directory, database)));
+  return databases.flatMap((seen, at): BackupSample[] => {
     const { database } = seen;
     const stored = entries.filter((entry) => entry.database === database);
     const catalogue = new SiteCatalogue(stored, {}, endedMs).seenFrom(presentClusters(seen));
-    const [newest, ...earlier] = catalogue.intact().map(sizeOf);
+    const [newest, ...older] = catalogue.intact().map(sizeOf);
+    // An operator has accepted whatever was lost before the acceptance.
+    const earlier = older.filter(({ atMs }) => atMs > (acceptances[at]?.acceptedMs ?? 0));
     const sound = catalogue.lastSound();
     // A backup that has lost rows does not reset the age, but its size must show that loss.
     const last = newest && sound && { ...newest, atMs: sound.endMs };

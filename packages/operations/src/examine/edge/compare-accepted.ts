@@ -1,13 +1,12 @@
 /** Compares the cluster that an operator wants to accept with the other clusters on the members, and with the last backups. */
 import { namesIn, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
-import type { DatabaseObservation } from "@ovnha/cluster/core";
-import { DATABASE_KEYS, DATABASE_NAMES, diskOf, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
+import type { DatabaseObservation, FileFacts } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { countDataRows } from "@ovnha/dbfile/internal";
 import type { PresentCluster, Selection } from "../../memory/acceptance.ts";
+import { withNewestFile } from "../../memory/edge/newest-file.ts";
 import { memberOf } from "../../plan/site.ts";
 import { commandText } from "../../plan/text.ts";
-import { withMemberFile } from "../../survey/edge/member-file.ts";
-import { placesOf } from "../../survey/edge/places.ts";
 import { difference } from "../../survey/edge/unique-rows.ts";
 import { raftMembersOf } from "../../survey/raft-members.ts";
 import type { AcceptedDatabase, ComparedData } from "../acceptance-plan.ts";
@@ -57,24 +56,16 @@ function hasMore({ missingRows, rows = 0 }: ComparedData, kept: ComparedData): b
 
 async function readPresent(
   site: Site,
-  { database, members }: DatabaseObservation,
+  seen: DatabaseObservation,
   cluster: PresentCluster,
   signal: AbortSignal | undefined,
 ): Promise<Read> {
-  const [newest] = members
-    .filter(({ member }) => cluster.members.includes(member))
-    .flatMap((seen) => {
-      const file = diskOf(seen)?.file;
-      return file === undefined ? [] : [{ member: seen.member, ...file }];
-    })
-    .toSorted((a, b) => (b.lastTerm ?? 0) - (a.lastTerm ?? 0) || (b.lastIndex ?? 0) - (a.lastIndex ?? 0));
-  if (newest === undefined) return { data: { ...cluster, rows: undefined, lastWriteMs: undefined }, names: undefined };
-
-  const host = placesOf(site, undefined, signal).host(newest.member);
-  const read = (file: string): Promise<Content> => readContent(database, file, signal);
-  const content = await withMemberFile(host, newest.path, newest.sizeBytes ?? 0, read).catch(() => undefined);
-  const lastWriteMs = newest.lastWriteMs ?? content?.dateMs;
-  return { data: { ...cluster, rows: content?.rows, lastWriteMs }, names: content?.names };
+  const read = async (path: string, { lastWriteMs }: FileFacts): Promise<Read> => {
+    const { rows, dateMs, names } = await readContent(seen.database, path, signal);
+    return { data: { ...cluster, rows, lastWriteMs: lastWriteMs ?? dateMs }, names };
+  };
+  const unknown = { data: { ...cluster, rows: undefined, lastWriteMs: undefined }, names: undefined };
+  return (await withNewestFile(site, seen, cluster, read, signal)) ?? unknown;
 }
 
 async function readContent(database: string, file: string, signal: AbortSignal | undefined): Promise<Content> {

@@ -10,11 +10,13 @@ import {
   track,
 } from "@ovnha/cluster/core";
 import { EMPTY_DATABASE, type Site } from "@ovnha/cluster/internal/core";
+import { countDataRows } from "@ovnha/dbfile/internal";
 import { standaloneAcceptedMs } from "../../survey/identity-records.ts";
 import { findRelays, markRelays } from "../../survey/relays.ts";
 import type { Selection } from "../acceptance.ts";
 import { newAcceptance } from "../member-updates.ts";
 import { updateGuards } from "./guards.ts";
+import { withNewestFile } from "./newest-file.ts";
 import { publishAcceptance } from "./publish.ts";
 
 /** The part of a `SiteMemory` that an acceptance uses. */
@@ -101,7 +103,10 @@ async function storeOne(
   // The directory can be on another machine, whose backups then learn of the acceptance from the members or the keeper.
   const { backups } = site;
   if (backups === undefined || !existsSync(backups)) return failures;
-  const rows = await countServedRows(site, database, clusterId, signal);
+  const count = (path: string) => countDataRows(path, { signal, includeUncommitted: true, untilBad: true });
+  const rows =
+    (await countServedRows(site, database, clusterId, signal)) ??
+    (await withNewestFile(site, seen, kept, count, signal))?.rows;
   await noteAcceptance(backups, { database, clusterId, acceptedMs: record.acceptedMs, rows }).catch((error: Error) =>
     failures.push(`cannot note the acceptance in ${backups} (${error.message}). Repeat the command as its owner`),
   );
