@@ -127,9 +127,9 @@ function proofInCounter(served: ServedData, backup: CatalogueEntry): string | un
 function proofInBackups(own: readonly CatalogueEntry[], backup: CatalogueEntry): string | undefined {
   const current = own.filter(({ kind, trust }) => kind !== "emergency" && trust !== "stale");
   if (current.some((later) => beginsLower(later, backup))) return "a later backup began at a lower log index";
-  const hasRecorded = ({ manifest }: CatalogueEntry): boolean =>
-    manifest?.loss?.kind === "rolled-back" && manifest.loss.sinceMs >= backup.endMs;
-  return current.some(hasRecorded) ? "a later backup has recorded the rollback" : undefined;
+  const losses = current.map(({ manifest, state }) => (manifest ?? state)?.loss);
+  const isRecorded = losses.some((loss) => loss?.kind === "rolled-back" && loss.sinceMs === backup.endMs);
+  return isRecorded ? "a later backup has recorded the rollback" : undefined;
 }
 
 /** An acceptance covers what was missing at that time. If it has no row counts, a later loss cannot be told from that one. */

@@ -2,6 +2,8 @@
  * Answers which backups may be deleted. Every deletion of a finished backup, of any kind and in any store, is planned here.
  * This file decides which backups may displace which. `retention.ts` and `rotation.ts` apply a policy to those.
  */
+import { withoutKeyRows } from "@ovnha/client/internal/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import type { RetentionPolicy } from "../store/retention-policy.ts";
 import { uncompressedName } from "../store/names.ts";
 import {
@@ -10,6 +12,7 @@ import {
   type ContinuousEntry,
   hasManifest,
   isContinuous,
+  isVerified,
   type ManifestEntry,
   withoutEmpty,
 } from "./entry.ts";
@@ -124,8 +127,26 @@ function rotatedBackups(
   const periodic = trusted.filter(({ kind }) => kind === "periodic");
   const planFor = (backups: readonly ManifestEntry[]): RotationPlan =>
     planRotation(rotationSets(backups), policy, nowMs);
-  const rotation = keepingAlso(planFor(all), [...keptByCalendar(planFor(periodic)), ...planFor(trusted).keep]);
+  const shrunk = rotationSets(lastBeforeShrinking(periodic)).map((set) => ({ set, reasons: [BEFORE_SHRINKING] }));
+  const rotation = keepingAlso(planFor(all), [...shrunk, ...keptByCalendar(planFor(periodic)), ...planFor(trusted).keep]);
   return { deleted: membersOf(rotation.remove, all), rotation };
+}
+
+const BEFORE_SHRINKING = "last before rows disappeared";
+
+/**
+ * A standalone server has no log index, so its return to an older file can look like ordinary deletions. Returns the last verified
+ * backup of a standalone Northbound that has more rows than the next one.
+ */
+function lastBeforeShrinking(backups: readonly ManifestEntry[]): ManifestEntry[] {
+  const standalone = backups
+    .filter((backup) => backup.database === DATABASE_NAMES.nb && backup.clusterId === undefined && isVerified(backup))
+    .toSorted((a, b) => b.endMs - a.endMs);
+  const hasMoreThanNext = ({ manifest }: ManifestEntry, at: number): boolean => {
+    const next = standalone[at - 1]?.manifest;
+    return next !== undefined && Object.entries(withoutKeyRows(manifest)).some(([table, rows]) => rows > (next.rows[table] ?? 0));
+  };
+  return standalone.filter(hasMoreThanNext).slice(0, 1);
 }
 
 /** The earlier emergency backups that a new one replaces, by the trust of each. */

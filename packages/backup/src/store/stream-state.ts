@@ -1,6 +1,6 @@
 /** The state file beside each file of a continuous backup: which cluster it follows, and how far it reaches. */
 import { z } from "zod";
-import { type IdentityLabel, LABEL_SHAPE } from "./label.ts";
+import { CONTINUITY_SHAPE, type ContinuityLabel, type IdentityLabel, LABEL_SHAPE } from "./label.ts";
 
 /** The subdirectory of the backup directory that holds the continuous backup. */
 export const STREAM_DIRECTORY = "continuous";
@@ -32,6 +32,8 @@ export type StreamState = IdentityLabel & {
   readonly snapshotRows?: { readonly [table: string]: number } | undefined;
   /** The ID of the last transaction in the file. */
   readonly lastTransaction?: string | undefined;
+  /** Set if the cluster had been rolled back when the file began. */
+  readonly loss?: ContinuityLabel["loss"];
   /** The size of the schema and the snapshot. */
   readonly snapshotBytes: number;
   /** The file is intact up to this size. After a crash, it can end with an incomplete record beyond that. */
@@ -61,6 +63,7 @@ const stateSchema: z.ZodType<StreamState> = z.object({
   snapshotBytes: count,
   syncedBytes: count,
   gaps: z.array(z.object({ fromMs: time, toMs: time })),
+  loss: CONTINUITY_SHAPE.loss,
   ...LABEL_SHAPE,
 });
 

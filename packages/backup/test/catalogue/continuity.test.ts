@@ -168,6 +168,12 @@ test("a backup without rows never outranks one with rows, whatever its mark says
   expect(planDeletions([sameCluster, good], rotation).deleted).toEqual([]);
 });
 
+test("rotation keeps the last backup of a standalone database from before rows disappeared", () => {
+  const backups = [40, 36, 42, 50].map((count, age) => backup(age, switches(count), 0, { cluster: undefined }));
+  const { deleted } = planDeletions(backups, { cause: "rotation", policy: { last: 1 }, nowMs: NOW_MS });
+  expect(deleted.map(({ manifest }) => manifest.rows["Logical_Switch"])).toEqual([50, 36]);
+});
+
 describe("the backup to compare with", () => {
   const now = { clusterId: "site", index: 90, atMs: NOW_MS };
 

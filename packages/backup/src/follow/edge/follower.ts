@@ -20,6 +20,7 @@ import type { History } from "./history.ts";
 import type { FollowJob } from "./job.ts";
 import { MemberWatch } from "./member-watch.ts";
 import { Problems } from "./problems.ts";
+import { findRollbackSince } from "./rollback.ts";
 import { freeBytesIn, LowSpaceError, reserveBytes } from "./space.ts";
 import { startFile } from "./start-file.ts";
 import { Stream } from "./stream.ts";
@@ -183,7 +184,21 @@ export class Follower {
     for (const gap of uncoveredPeriods(gaps, earlier)) emit({ type: "gap", database, ...gap });
     if (overlaps) await this.#overlap(old, this.#stream);
     await this.#finish(old);
+    if (!overlaps) await this.#recordRollback(file);
     await this.#history.prune(file.path);
+  }
+
+  /** The new file follows the cluster in any case. Its record makes `doctor` report the loss, and keeps the previous file. */
+  async #recordRollback(file: StreamFile): Promise<void> {
+    const [previous] = (await this.#history.entries())
+      .filter(({ path, clusterId }) => path !== file.path && clusterId === file.state.clusterId)
+      .toSorted((a, b) => b.startMs - a.startMs);
+    const loss = previous && (await findRollbackSince(previous, this.#job));
+    if (loss === undefined) return;
+    const { database, emit } = this.#job;
+    file.setLoss(loss);
+    await this.#sync(file);
+    emit({ type: "warning", database, message: `the cluster ${loss.reason}. Run \`ovnha doctor\`` });
   }
 
   /** Relabels the current file if new evidence has appeared, and ends it if its cluster is not the site's. */

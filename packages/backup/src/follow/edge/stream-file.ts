@@ -72,6 +72,11 @@ export class StreamFile implements Disposable {
     this.#state = { ...this.#state, doubt, identity };
   }
 
+  /** Records that the cluster lacks writes of the previous file. */
+  setLoss(loss: StreamState["loss"]): void {
+    this.#state = { ...this.#state, loss };
+  }
+
   /** Records that another cluster may have served the site until a time, so that even a period without changes is a gap. */
   markAbsentUntil(untilMs: number): void {
     this.#absentUntilMs = Math.max(this.#absentUntilMs, untilMs);

@@ -19,7 +19,7 @@ import { bucketStore } from "../../offsite/edge/list.ts";
 import { readAcceptance, readClusterNotes } from "../../store/edge/cluster-notes.ts";
 import type { Servers } from "./ask.ts";
 import { hasNamedRowsOf } from "./live-names.ts";
-import { readServedData } from "./served-data.ts";
+import { readFromServers } from "./served-data.ts";
 
 /** `counted` has the rows of a backup that was just taken. Without it, the server counts its rows. */
 export type RunningDatabase = Pick<ServedData, "database" | "clusterId" | "isChosen" | "counted">;
@@ -85,8 +85,7 @@ async function readServed(
   // Southbound is large, and its row counts only matter for the verification of a backup.
   const countsRows = running.counted === undefined && database !== DATABASE_NAMES.sb;
   const request = { database, clusterId, transactions, countsRows, site, signal };
-  const read = await readServedData(servers, request).catch(() => undefined);
-  signal?.throwIfAborted();
+  const read = await readFromServers(servers, request);
   if (read === undefined) return unread;
 
   // Only a plan or the runbook creates a cluster with such an index.

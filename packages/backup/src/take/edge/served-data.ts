@@ -10,7 +10,7 @@ import { isCompared } from "../../catalogue/row-loss.ts";
 import { BackupError } from "../../error.ts";
 import { chooseMembers } from "../choose-member.ts";
 import { isObject } from "../rows.ts";
-import { membersOf, type Servers } from "./ask.ts";
+import { type Members, membersOf, type Servers } from "./ask.ts";
 import { controlSockets } from "./election-timer.ts";
 import { CONNECT_MS, RowSession } from "./row-session.ts";
 
@@ -29,9 +29,8 @@ export type ServedRequest = {
 const CONTROL_MS = 5_000;
 
 /** @throws BackupError `NO_SOURCE` if the cluster has no current member; `OvsdbError` */
-export async function readServedData(servers: Servers, request: ServedRequest): Promise<ServedData> {
+export async function readServedData(members: Members, request: ServedRequest): Promise<ServedData> {
   const { database, clusterId, signal } = request;
-  const members = membersOf(servers, database, { connectMs: CONNECT_MS, signal });
   const answers = await members.ask();
   const [best] = chooseMembers(answers, { cid: clusterId }).candidates;
   if (best === undefined || best.row.cid !== clusterId)
@@ -119,6 +118,17 @@ async function readRaftState(
   };
 }
 
+/** Like {@link readServedData}, but returns undefined if the servers cannot be read. */
+export async function readFromServers(servers: Servers, request: ServedRequest): Promise<ServedData | undefined> {
+  const { database, signal } = request;
+  try {
+    return await readServedData(membersOf(servers, database, { connectMs: CONNECT_MS, signal }), request);
+  } catch {
+    signal?.throwIfAborted();
+    return undefined;
+  }
+}
+
 /** Returns the number of rows in each table of a running database, or undefined if no current server can count them. */
 export async function countServedRows(
   site: Site,
@@ -127,5 +137,5 @@ export async function countServedRows(
   signal: AbortSignal | undefined,
 ): Promise<Readonly<Record<string, number>> | undefined> {
   const request = { database, clusterId, transactions: [], countsRows: true, site, signal };
-  return (await readServedData(site, request).catch(() => undefined))?.counted?.rows;
+  return (await readFromServers(site, request))?.counted?.rows;
 }

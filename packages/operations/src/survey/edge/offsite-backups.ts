@@ -76,6 +76,11 @@ export class OffsiteBackups {
     return this.#listed;
   }
 
+  /** Opens the bucket for a comparison with a working database. A keeper does not wait for that. */
+  get openForComparison(): (() => Bucket) | undefined {
+    return this.#earlyProbe === undefined ? undefined : () => this.#open();
+  }
+
   hasDownloaded(database: string): boolean {
     return this.#downloaded.some((entry) => entry.database === database);
   }

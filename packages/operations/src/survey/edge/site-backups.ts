@@ -85,18 +85,26 @@ export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, obs
   });
 }
 
-/** Returns whether a working database continues its backups. The choice compares a cluster with the other clusters' data. */
+/**
+ * Returns whether a working database continues its backups. The choice compares a cluster with the other clusters' data.
+ * `isOutage`: another database needs a repair, which must not wait for the bucket.
+ */
 export async function continuityOf(
   site: SearchedSite,
-  { database, leader, servers, options }: Situation,
+  { database, leader, options }: Situation,
+  isOutage: boolean,
   signal: AbortSignal | undefined,
-): Promise<Continuity | undefined> {
-  const isStandalone = servers.some(({ view }) => view.row?.model === "standalone");
-  if (leader === undefined && !isStandalone) return undefined;
-  const clusterId = isStandalone ? undefined : leader?.clusterId;
+): Promise<Continuity> {
+  const clusterId = leader?.clusterId;
   const { acceptedMs } = options.history?.databases[database] ?? {};
+  const openBucket = isOutage ? undefined : site.bucket?.openForComparison;
   return await readContinuity(
-    { database, clusterId, isChosen: !isStandalone },
-    { servers: site, site, directories: backupDirectories(site), acceptedMs, signal },
+    { database, clusterId, isChosen: clusterId !== undefined },
+    { servers: site, site, directories: backupDirectories(site), openBucket, acceptedMs, signal },
   );
+}
+
+/** Returns whether a database has a leader, or a running standalone server. */
+export function isServing({ leader, servers }: Situation): boolean {
+  return leader !== undefined || servers.some(({ view }) => view.row?.model === "standalone");
 }

@@ -13,7 +13,7 @@ import { type Counted, readCluster } from "./cluster-facts.ts";
 import { filesAheadOfMembers, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
 import type { OffsiteBackups, OffsiteRequest } from "./offsite-backups.ts";
 import type { Places } from "./places.ts";
-import { clusterBackupsIn, continuityOf, type SearchedSite, siteCatalogue } from "./site-backups.ts";
+import { clusterBackupsIn, continuityOf, isServing, type SearchedSite, siteCatalogue } from "./site-backups.ts";
 import { asideFiles, handMadeOf, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
@@ -24,7 +24,7 @@ export class SiteFiles {
   readonly #unreadContinuous = new Map<DatabaseKey, UnreadFile[]>();
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
   readonly #clusterBackups = new Map<DatabaseKey, ClusterBackups[]>();
-  readonly #continuity = new Map<DatabaseKey, Continuity | undefined>();
+  readonly #continuity = new Map<DatabaseKey, { readonly question: string; readonly answer: Continuity }>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
   /** By database and cluster ID. `position` is how far the backup had got when it was read. */
@@ -76,9 +76,20 @@ export class SiteFiles {
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
       if (mayNeedSource(situation) || isBeingReplaced(situation)) await this.#readSources(situation, survey.hosts);
       else await this.#readBeforeCut(situation);
-    for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
-      this.#continuity.set(situation.key, await continuityOf(site, situation, this.#signal));
+    await this.#checkContinuity(situationsOf(site, survey.observation, this.#addedTo(survey)));
     return this.#addedTo(survey);
+  }
+
+  /** A keeper adds to many surveys, between which a database can get another cluster, or an acceptance. */
+  async #checkContinuity(situations: readonly Situation[]): Promise<void> {
+    const isOutage = !situations.every(isServing);
+    for (const situation of situations) {
+      const { key, database, leader, options } = situation;
+      const question = `${leader?.clusterId} ${options.history?.databases[database]?.acceptedMs}`;
+      if (!isServing(situation)) this.#continuity.delete(key);
+      else if (this.#continuity.get(key)?.question !== question)
+        this.#continuity.set(key, { question, answer: await continuityOf(this.#places.site, situation, isOutage, this.#signal) });
+    }
   }
 
   /** Counts what clients have stored in each cluster that the members have, if there are several. */
@@ -98,7 +109,7 @@ export class SiteFiles {
       clusters: this.#byCluster(({ facts }): ClusterFacts => facts),
       backups: [...new Map(backups.flatMap((one) => (one ? [[one.path, one]] : []))).values()],
       clusterBackups: Object.fromEntries(this.#clusterBackups),
-      continuity: Object.fromEntries(this.#continuity),
+      continuity: Object.fromEntries([...this.#continuity].map(([key, { answer }]) => [key, answer])),
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
       unread: [...this.#setAside.values()].flatMap(({ unread }) => unread).concat(...this.#unreadContinuous.values()),
