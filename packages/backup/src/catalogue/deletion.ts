@@ -128,7 +128,11 @@ function rotatedBackups(
   const planFor = (backups: readonly ManifestEntry[]): RotationPlan =>
     planRotation(rotationSets(backups), policy, nowMs);
   const shrunk = rotationSets(lastBeforeShrinking(periodic)).map((set) => ({ set, reasons: [BEFORE_SHRINKING] }));
-  const rotation = keepingAlso(planFor(all), [...shrunk, ...keptByCalendar(planFor(periodic)), ...planFor(trusted).keep]);
+  const rotation = keepingAlso(planFor(all), [
+    ...shrunk,
+    ...keptByCalendar(planFor(periodic)),
+    ...planFor(trusted).keep,
+  ]);
   return { deleted: membersOf(rotation.remove, all), rotation };
 }
 
@@ -144,7 +148,10 @@ function lastBeforeShrinking(backups: readonly ManifestEntry[]): ManifestEntry[]
     .toSorted((a, b) => b.endMs - a.endMs);
   const hasMoreThanNext = ({ manifest }: ManifestEntry, at: number): boolean => {
     const next = standalone[at - 1]?.manifest;
-    return next !== undefined && Object.entries(withoutKeyRows(manifest)).some(([table, rows]) => rows > (next.rows[table] ?? 0));
+    return (
+      next !== undefined &&
+      Object.entries(withoutKeyRows(manifest)).some(([table, rows]) => rows > (next.rows[table] ?? 0))
+    );
   };
   return standalone.filter(hasMoreThanNext).slice(0, 1);
 }

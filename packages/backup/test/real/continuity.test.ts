@@ -1,13 +1,19 @@
 /** What real servers show of a rollback whose log has outgrown the backup, and of an ordinary day. */
 import { copyFileSync } from "node:fs";
-import { parseSite, type Site } from "@ovnha/cluster";
+import { join } from "node:path";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { type OvsdbCluster, rawCall, realOvs, SCHEMAS, startCluster, temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import { takeBackup, verifyBackup } from "../../src/index.ts";
 import { readContinuity } from "../../src/take/edge/read-continuity.ts";
 
 function siteOf({ members }: OvsdbCluster): Site {
-  const described = members.map(({ remote, control }, at) => ({ name: `m${at}`, nb: { remote, control }, sb: false }));
+  const described = members.map(({ remote, dir }, at) => ({
+    name: `m${at}`,
+    nb: { remote, control: join(dir, "ctl") },
+    sb: false,
+  }));
   return parseSite(JSON.stringify({ backups: temporaryFolder(), members: described }), "site.yaml");
 }
 

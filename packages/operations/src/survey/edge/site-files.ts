@@ -88,7 +88,10 @@ export class SiteFiles {
       const question = `${leader?.clusterId} ${options.history?.databases[database]?.acceptedMs}`;
       if (!isServing(situation)) this.#continuity.delete(key);
       else if (this.#continuity.get(key)?.question !== question)
-        this.#continuity.set(key, { question, answer: await continuityOf(this.#places.site, situation, isOutage, this.#signal) });
+        this.#continuity.set(key, {
+          question,
+          answer: await continuityOf(this.#places.site, situation, isOutage, this.#signal),
+        });
     }
   }
 
