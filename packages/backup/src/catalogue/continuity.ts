@@ -60,9 +60,9 @@ export function checkContinuity({ served, backups, acceptance }: ContinuityEvide
   const previous = recent.find((backup) => !isContinuous(backup) && isVerified(backup));
   const acceptedMs = acceptance?.atMs ?? Number.NEGATIVE_INFINITY;
   const endedSince = recent.filter(({ endMs }) => endMs > acceptedMs);
-  const begunSince = recent.filter(({ startMs }) => startMs > acceptedMs);
   const rollback = findRollback(served, endedSince);
-  const rows = previous === undefined ? findEmptiedFile(served, begunSince) : compareRows(served, previous, acceptance);
+  const rows =
+    previous === undefined ? findEmptiedFile(served, recent, acceptance) : compareRows(served, previous, acceptance);
   if (rollback === undefined) return rows ?? { answer: "yes" };
   return { ...rollback, drops: rows?.backup === rollback.backup ? rows.drops : [] };
 }
@@ -132,27 +132,34 @@ function proofInBackups(own: readonly CatalogueEntry[], backup: CatalogueEntry):
   return isRecorded ? "a later backup has recorded the rollback" : undefined;
 }
 
-/** An acceptance covers what was missing at that time. If it has no row counts, a later loss cannot be told from that one. */
 function compareRows(
   served: ServedData,
   backup: CatalogueEntry,
   acceptance: LossAcceptance | undefined,
 ): Discontinuity | undefined {
-  const accepted = acceptance !== undefined && acceptance.atMs >= backup.endMs ? acceptance : undefined;
   if (hasOtherGlobalRow(served, backup)) {
     // Whoever has chosen a cluster with other data has also accepted that it lacks the earlier rows.
     if (backup.clusterId !== served.clusterId && served.isChosen === true) return undefined;
-    if (served.lacksNamedRows === true && accepted === undefined) {
+    if (served.lacksNamedRows === true && (acceptance?.atMs ?? 0) < backup.endMs) {
       const reason = `was replaced, and lacks rows of the backup ${backup.path}`;
       return { answer: "no", kind: "replaced", backup, reason, drops: [] };
     }
   }
 
+  return unacceptedRowLoss(served, backup, acceptance);
+}
+
+/** An acceptance covers what was missing at that time. If it has no row counts, a later loss cannot be told from that one. */
+function unacceptedRowLoss(
+  served: ServedData,
+  backup: CatalogueEntry,
+  acceptance: LossAcceptance | undefined,
+): Discontinuity | undefined {
   const loss = rowLossSince(backup, served);
   if (loss === undefined || served.counted === undefined) return undefined;
-  if (accepted === undefined) return discontinuityOf(loss, backup);
-  if (accepted.counted === undefined) return discontinuityOf({ ...loss, kind: "shrunk" }, backup);
-  const later = findRowLoss(served.database, accepted.counted, served.counted, undefined);
+  if (acceptance === undefined || acceptance.atMs < backup.startMs) return discontinuityOf(loss, backup);
+  if (acceptance.counted === undefined) return discontinuityOf({ ...loss, kind: "shrunk" }, backup);
+  const later = findRowLoss(served.database, acceptance.counted, served.counted, undefined);
   return later && discontinuityOf({ ...loss, kind: later.kind }, backup);
 }
 
@@ -165,11 +172,15 @@ export function hasOtherGlobalRow(served: Subject, backup: Subject): boolean {
  * Without a full backup, the snapshots of the continuous files count. They follow every deletion, so the loss lies between one
  * snapshot and the next. A database that has shrunk slowly has no such pair.
  */
-function findEmptiedFile(served: ServedData, recent: readonly CatalogueEntry[]): Discontinuity | undefined {
+function findEmptiedFile(
+  served: ServedData,
+  recent: readonly CatalogueEntry[],
+  acceptance: LossAcceptance | undefined,
+): Discontinuity | undefined {
   let next = served;
   for (const file of recent.filter(isVerified).toSorted((a, b) => b.startMs - a.startMs)) {
-    const loss = rowLossSince(file, served);
-    if (loss?.kind === "emptied" && rowLossSince(file, next)?.kind === "emptied") return discontinuityOf(loss, file);
+    const loss = unacceptedRowLoss(served, file, acceptance);
+    if (loss?.kind === "emptied" && rowLossSince(file, next)?.kind === "emptied") return loss;
     next = { ...served, counted: countedRowsOf(file), index: file.state?.snapshotIndex };
   }
   return undefined;

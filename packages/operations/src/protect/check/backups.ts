@@ -1,7 +1,7 @@
 /** Evaluates the backups of one installation. Only those that hold the data of the running clusters count. */
 import { backupReachOf, bytesToStartFile, type RemoteCatalogue, SiteCatalogue } from "@ovnha/backup/internal";
 import { formatDuration } from "@ovnha/client/util/quantities";
-import { BACKUP_LAG_S, doubtText } from "@ovnha/cluster/internal";
+import { BACKUP_LAG_S, doubtCode, doubtText } from "@ovnha/cluster/internal";
 import { backupAgeMaxMs } from "../../examine/backup-age.ts";
 import type { CheckFacts, Installation, RunningCluster, ServiceFiles, Status, Statuses } from "./facts.ts";
 import { failing, unknown, working } from "./facts.ts";
@@ -34,9 +34,10 @@ export function evaluateBackups(
   if (clusters instanceof Error) return withoutEvidence(installation, clusters.message);
   // The services may reach a bucket that this machine cannot read. If they cannot either, they verify no backup.
   const hasNoVerified = catalogue.entries.every(({ trust }) => trust !== "verified");
-  const doubt = doubts.find(
-    ({ answer, isUnread, lacksKeys }) => answer === "no" || !isUnread || (!lacksKeys && hasNoVerified),
-  );
+  const loss = doubts.find((each) => doubtCode(each) === "data-missing");
+  const doubt = doubts
+    .filter((each) => doubtCode(each) !== "data-missing")
+    .find(({ answer, isUnread, lacksKeys }) => answer === "no" || !isUnread || (!lacksKeys && hasNoVerified));
   if (doubt !== undefined)
     return withoutEvidence(
       installation,
@@ -54,7 +55,11 @@ export function evaluateBackups(
   const stream = continuousStatus(databases, nowMs, diskShortage(databases, files) ?? CHECK_STREAM);
   const isCurrent = stream.state === "working";
   const hasStream = isCurrent || services["continuous-backup"] !== undefined;
-  const periodic = periodicStatus(databases, nowMs, backupAgeMaxMs(site), installation);
+  // The earlier backups can still be restored, but no new one counts as good.
+  const periodic =
+    loss === undefined
+      ? periodicStatus(databases, nowMs, backupAgeMaxMs(site), installation)
+      : failing(`${doubtText(loss)}. Run \`ovnha doctor\`.`);
   const hasService = hasStream || services.backups !== undefined || files.decision !== undefined;
   const siteAgeMs = Math.abs(nowMs - (files.siteModifiedMs ?? 0));
   const uploads = { uploads: catalogue.uploads, stream: hasStream ? stream : undefined, siteAgeMs };
