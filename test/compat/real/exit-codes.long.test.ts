@@ -79,7 +79,9 @@ async function healthySite(): Promise<string> {
   await addSwitch(folder, "m1", "early", 1);
   const [path, backups] = [join(folder, "site.yaml"), join(folder, "backups")];
   mkdirSync(backups);
-  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), backups }));
+  // The default identity file belongs to this machine.
+  const identity = join(folder, "identity.json");
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), backups, identity }));
   expect(await codeOf(folder, "backup take")).toBe(0);
   await waitFor(async () => (await codeOf(folder, "status")) === 0, { what: "a healthy site" });
   return folder;
