@@ -53,8 +53,9 @@ describe.skipIf(realOvs() === "skip")("a restore of abe56ec", { timeout: 180_000
     await ovnha("restore", "--undo", work);
     const { sources } = JSON.parse(readFileSync(join(work, "plan.json"), "utf8"));
     const paths = sources.map(({ path }: { path: string }) => path);
-    // The record grows older with each day.
-    await ovnha("restore", ...paths, ...site, "--work", join(folder, "again"), "--accept", "source-old");
+    // The record grows older with each day, and the members' files have the later switch.
+    const risks = ["--accept", "source-old", "--accept", "source-behind"];
+    await ovnha("restore", ...paths, ...site, "--work", join(folder, "again"), ...risks);
     await expectWorking(folder, ["early"]);
   });
 

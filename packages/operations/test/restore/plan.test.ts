@@ -171,6 +171,17 @@ describe("the plan for a lost cluster", () => {
       { ...makeFacts(), references: [{ database: "nb", what: "n1's file", rows: {}, cid: CID, index: 41 }] },
       ["refuse SOURCE_BEHIND"],
     ],
+    [
+      "without a log index, and older than a stopped member's file",
+      {
+        ...makeFacts(
+          () => ({ ...DOWN, file: DOWN.file && { ...DOWN.file, modifiedMs: NOW_MS } }),
+          changed({ cid: undefined, index: undefined }),
+        ),
+        references: [{ database: "nb", member: "n1", what: "n1's file", rows: { ACL: 1 }, cid: CID, index: 41 }],
+      },
+      ["refuse SOURCE_BEHIND"],
+    ],
     ["good, one of three alive", makeFacts((name) => (name === "n1" ? up(name) : DOWN)), ["refuse SOURCE_BEHIND"]],
     [
       "cut at a time, one of three alive",

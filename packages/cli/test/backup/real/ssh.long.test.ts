@@ -145,7 +145,8 @@ describe.skipIf(sshd === undefined)("over ssh", () => {
       const site = writeLabSite(lab, join(folder, "site.json"), sshd!.target);
       const work = join(folder, "work");
       mkdirSync(work);
-      const done = await run("restore", source, "--site", site, "--work", join(work, "r"), "--yes");
+      const flags = ["--work", join(work, "r"), "--accept", "source-behind", "--yes"];
+      const done = await run("restore", source, "--site", site, ...flags);
       expect(done.code, done.out + done.err).toBe(0);
       await lab.connected();
       for (const remote of lab.remotes)

@@ -24,22 +24,25 @@ export function checkBehind(restore: Restore, findings: Findings, source: Source
   const { current, options } = restore;
   const isRollback = source.gaps !== undefined || options.accept?.includes("STILL_ALIVE") === true;
   const isAsked = isRollback || current[source.database].quorum !== "lost";
-  if (!isAsked) checkStandaloneFile(restore, findings, source);
+  if (!isAsked) checkByTime(restore, findings, source);
   checkLogs(restore, findings, source, isAsked);
 }
 
-/** A standalone file has no log index, so its modification time is compared. */
-function checkStandaloneFile({ facts, current }: Restore, findings: Findings, source: SourceFacts): void {
+/** Where the source or the member's file is standalone, there are no log indexes to compare, so the file's time decides. */
+function checkByTime({ facts, current }: Restore, findings: Findings, source: SourceFacts): void {
   const { database: key, path, takenMs } = source;
   const { member = "", cid, what } = membersFile(facts, key) ?? {};
   const { modifiedMs = 0 } = hostFacts(facts, member, key)?.file ?? {};
-  // A running server needs the operator's consent in any case.
-  const isUnjudged = cid !== undefined || current[key].servers.length > 0;
-  if (isUnjudged || modifiedMs <= takenMs || isCopyOfMemberFile(facts, key)) return;
+  // A running standalone server, and a cluster of wiped members, have checks of their own.
+  const hasOtherCheck =
+    cid === undefined ? current[key].servers.length > 0 : source.cid !== undefined || facts.accidental?.includes(cid);
+  if (hasOtherCheck || modifiedMs <= takenMs || isCopyOfMemberFile(facts, key)) return;
   findings.refuse(
     "SOURCE_BEHIND",
-    `${what} was last written at ${timeText(modifiedMs)}, but ${path} ends at ${timeText(takenMs)}. The later writes will be lost`,
-    "to keep them, start the server, or copy that file to this machine and restore the copy",
+    `${what} was last written at ${timeText(modifiedMs)}, but ${path} ends at ${timeText(takenMs)}. Any later writes will be lost`,
+    cid === undefined
+      ? "to keep them, start the server, or copy that file to this machine and restore the copy"
+      : REMEDY,
   );
 }
 

@@ -54,7 +54,7 @@ describe.skipIf(!mayMount)("a disk that fills up during a restore", { timeout: 1
     before = lab.folders.map((home) => hash(join(home, "db.db")));
     const sources = [await readSource(source)];
     const facts = await surveyRestore(lab.site, { databases: ["nb"], sources, workFolder: join(work, "restore") });
-    plan = planRestore(lab.site, facts);
+    plan = planRestore(lab.site, facts, { accept: ["SOURCE_BEHIND"] });
     expect(plan.blockers).toEqual([]);
   }, 120_000);
   afterAll(async () => {
