@@ -26,7 +26,14 @@ export { groupBy } from "./findings/group.ts";
 export { localTlsError } from "./findings/local-tls.ts";
 export { leaderByRow } from "./findings/server-rows.ts";
 export { chooseSiteData, CLOCK_MARGIN_MS, type ClusterChoice, YOUNG_MS } from "./identity/choice.ts";
-export type { ClusterEvidence, DatabaseEvidence, OperatorDecision } from "./identity/evidence.ts";
+export {
+  type Cluster,
+  type ClusterEvidence,
+  combine,
+  type DatabaseEvidence,
+  isSameLine,
+  type OperatorDecision,
+} from "./identity/evidence.ts";
 export { northdSample } from "./metrics/northd-sample.ts";
 export { compareMasters, type MasterComparison } from "./notices/compare-masters.ts";
 export { canCommit, hasSteppedDown, judgedServers, ofOvn } from "./notices/databases.ts";

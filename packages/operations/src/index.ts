@@ -10,7 +10,8 @@ export { type AcceptOptions, type AcceptResult, acceptCluster } from "./examine/
 export { type AdvisedExamination, adviseNextStep, type AdviseOptions } from "./examine/edge/advise.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
 export { examine, Examiner } from "./examine/edge/examine.ts";
-export { type PreparedRecovery, prepareRecovery, type RecoveryRequest } from "./examine/edge/prepare-recovery.ts";
+export { prepareRecovery } from "./examine/edge/prepare-recovery.ts";
+export type { PreparedRecovery, RecoveryRequest } from "./examine/edge/recovery-request.ts";
 export type { NextStep } from "./examine/next-step.ts";
 export type { OutageCause, OutageRisk } from "./examine/outage.ts";
 export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
@@ -50,6 +51,7 @@ export { surveyRecovery } from "./planners/recover/edge/survey-recovery.ts";
 export { planRecovery, type RecoveryFacts, type RecoveryOptions, type RecoveryPlan } from "./planners/recover/plan.ts";
 export { renderRunbook, runbook, type Runbook } from "./planners/recover/runbook.ts";
 export type { RecoverySummary } from "./planners/recover/summary.ts";
+export type { DataAnswer, DataChoice } from "./steps/decision.ts";
 export type { RemoveOptions } from "./planners/removal.ts";
 export { planReplace } from "./planners/replace/plan.ts";
 export { planRestart, type RestartOptions, type RestartPlan } from "./planners/restart.ts";

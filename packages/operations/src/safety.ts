@@ -46,9 +46,9 @@ const RULES: Readonly<Record<GuardedCall, SafetyRules>> = {
   planProtection: { options: { keepGuards: "boolean" } },
   planUndelete: { options: { atMs: "number" } },
   readSource: { options: { verify: "boolean" } },
-  surveyRecovery: { options: { databases: "array", history: HISTORY } },
+  surveyRecovery: { options: { databases: "array", keep: "array", history: HISTORY } },
   surveyRestore: { options: { databases: "array" } },
-  prepareRecovery: { options: { databases: "array", history: HISTORY, undo: "any" } },
+  prepareRecovery: { options: { databases: "array", keep: "array", history: HISTORY, undo: "any" } },
 };
 
 /** Throws if `call` would ignore or misread a safety option. */

@@ -110,8 +110,9 @@ function proofInServer(served: ServedData, backup: CatalogueEntry): string | und
 
   // A backup reads its term before its rows, so an election between the two must not count.
   const { term } = backup.manifest?.cluster ?? {};
-  if (election === undefined || term === undefined || term === election.term) return undefined;
-  const isElectedLater = (election.atMs ?? Number.POSITIVE_INFINITY) > backup.endMs;
+  if (election === undefined || term === undefined) return undefined;
+  // Older files use the same term numbers again, so an election in the backup's own term counts too, if its time is known.
+  const isElectedLater = election.atMs === undefined ? term !== election.term : election.atMs > backup.endMs;
   if (!isElectedLater || election.index >= backup.index) return undefined;
   return `the log index went back from ${backup.index} to ${election.index}`;
 }
@@ -157,7 +158,10 @@ function unacceptedRowLoss(
 ): Discontinuity | undefined {
   const loss = rowLossSince(backup, served);
   if (loss === undefined || served.counted === undefined) return undefined;
-  if (acceptance === undefined || acceptance.atMs < backup.startMs) return discontinuityOf(loss, backup);
+  // A restore of an older backup is an acceptance without row counts.
+  const isRestored = backup.clusterId !== served.clusterId && served.isChosen === true;
+  if (acceptance === undefined || acceptance.atMs < backup.startMs)
+    return discontinuityOf(isRestored ? { ...loss, kind: "shrunk" } : loss, backup);
   if (acceptance.counted === undefined) return discontinuityOf({ ...loss, kind: "shrunk" }, backup);
   const later = findRowLoss(served.database, acceptance.counted, served.counted, undefined);
   return later && discontinuityOf({ ...loss, kind: later.kind }, backup);

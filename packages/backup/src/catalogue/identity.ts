@@ -50,7 +50,7 @@ const ANSWERS = {
   "used-prefix": "unknown",
   /** It has the site's data, but ran beside the site's cluster, or replaced it without a record. */
   copy: "unknown",
-  /** There is no backup to compare with, and a member has another cluster. */
+  /** It has no good backup yet, and a member has another cluster. */
   contested: "unknown",
   /** A global row is missing, so the data cannot be compared. */
   "no-evidence": "unknown",
@@ -184,7 +184,7 @@ function because(evidence: Identity["evidence"], original?: BackedUpCluster): Id
 export function describeDoubt({ evidence, original, unread }: Identity): string {
   if (evidence === "unread") return `could not be compared with the earlier backups: ${unread}`;
   if (evidence === "other-site") return "belongs to a site with other members";
-  if (evidence === "contested") return "is not the only cluster on the members, and has no earlier backup";
+  if (evidence === "contested") return "is not the only cluster on the members, and has no good backup yet";
   if (evidence === "copy") return "has a copy of the site's data, but no operator or recovery has accepted it";
   if (original?.path === undefined) return "was recorded as not being your original cluster";
   const origin = evidence === "used-prefix" ? ", a backup of other members in the same prefix" : "";

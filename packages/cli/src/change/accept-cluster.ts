@@ -1,4 +1,5 @@
 /** `ovnha accept`: declares that a cluster has the right data. */
+import type { Site } from "@ovnha/cluster";
 import { type AcceptancePlan, acceptCluster } from "@ovnha/operations";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -27,11 +28,18 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--json", "print JSON")
     .argument("[cluster...]", "cluster ID or its first digits, one per database")
     .addHelpText("after", HELP)
-    .action(async (clusters: readonly string[], flags: Flags) => end(await accept(clusters, flags, terminal)));
+    .action(async (clusters: readonly string[], flags: Flags) =>
+      end(await acceptShown(await resolveSite(flags, terminal), clusters, flags, terminal)),
+    );
 }
 
-async function accept(clusters: readonly string[], flags: Flags, terminal: Terminal): Promise<number> {
-  const site = await resolveSite(flags, terminal);
+/** Shows what is given up, asks, and stores the acceptance. Returns the exit code. */
+export async function acceptShown(
+  site: Site,
+  clusters: readonly string[],
+  flags: Flags,
+  terminal: Terminal,
+): Promise<number> {
   const isJson = flags.json === true;
   let declinedCode: number | undefined;
   const result = await acceptCluster(site, {

@@ -9,8 +9,10 @@ import type { SiteFlags } from "../site/options.ts";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { quoted, siteArguments } from "../site/site.ts";
+import type { ConfirmFlags } from "../terminal/confirm.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
 import { printShortfalls, printStatusCommand, type Stopped } from "./operate.ts";
+import { printChoice } from "./recover-choice.ts";
 import type { RecoveryFlags } from "./recover-facts.ts";
 import type { StageFlags } from "./restore-parts.ts";
 import { count, duration, print } from "../terminal/text.ts";
@@ -60,10 +62,11 @@ function faultLines(plan: RecoveryPlan, { causes, notices }: Examined): { causes
   return { causes: [...named], others: [...new Set(all.map(({ line }) => line))].filter((line) => !named.has(line)) };
 }
 
-function conclusionOf({ isDone, databases, blockers, questions, warnings }: RecoveryPlan): string {
+function conclusionOf({ isDone, databases, blockers, questions, warnings, choice }: RecoveryPlan): string {
   if (isDone && warnings.some(({ code }) => code === "SOURCE_UNVERIFIED"))
     return "The databases work, but ovnha could not check them for lost data.";
   if (isDone) return `Nothing to recover in ${databases.join(" and ")}.`;
+  if (blockers.length > 0 && choice !== undefined) return "ovnha cannot tell which data is right. Nothing was changed.";
   if (blockers.length > 0) return "Recovery needs manual action first. Nothing was changed.";
   return questions.length > 0
     ? "Recovery is needed. Part of it needs manual action."
@@ -79,6 +82,7 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
   };
   const isRejected = [...blockers, ...questions].some(({ code }) => code === "PODS_REJECTED");
   print(terminal, `${bold(conclusionOf(plan))}\n`);
+  if (blockers.length > 0 && plan.choice !== undefined) return;
   const { causes, others } = faultLines(plan, examined);
   say("Cause", [...(isRejected ? [REJECTED_CAUSE] : []), ...causes]);
   if (plan.isDone) {
@@ -106,7 +110,7 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
   say("Takes", [`about ${duration(Math.ceil(plan.estimatedMs / 10_000 || 1) * 10_000)}; ${rehearsalText(plan)}`]);
 }
 
-type Flags = RecoveryFlags & RiskFlags & StageFlags;
+type Flags = RecoveryFlags & RiskFlags & StageFlags & ConfirmFlags & { readonly keep?: readonly string[] };
 
 export const isAwaited = ({ code }: PlanFinding): boolean => code === "NOT_RESYNCHRONIZED";
 
@@ -124,13 +128,14 @@ function isRefusedForOneDatabase({ db }: Flags, questions: readonly PlanFinding[
 
 /** Drops `--db` together with the answers, which were about that database only. */
 function forWholeSite({ db: _db, ...flags }: Flags): Flags {
-  return { ...flags, stopped: [], accept: [] };
+  return { ...flags, stopped: [], accept: [], keep: [] };
 }
 
 /** The command again, with the answers that were given before and those that the questions offer. */
 function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   const isRefused = (code: PlanFinding["code"]): boolean => questions.some((question) => question.code === code);
   const given = [
+    ...(flags.keep ?? []).map((name) => ["--keep", name]),
     ...(flags.stopped ?? []).map((name) => ["--stopped", name]),
     ...(flags.accept ?? []).filter((risk) => risk !== "lose-writes").map((risk) => ["--accept", risk]),
     ...(flags.resynchronized === true && !isRefused("NOT_FOUND") ? [["--resynchronized"]] : []),
@@ -150,6 +155,29 @@ function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   ].join(" ");
 }
 
+const OTHER_PROBLEMS_MAX = 2;
+
+/** Returns whether a question is about the site's data, and has a complete command for each answer. */
+function hasAnswers({ remedy }: PlanFinding): boolean {
+  return remedy?.includes("ovnha recover --keep") === true;
+}
+
+/** Prints what a plan leaves to the operator. The choice of the site's data comes before everything else, so it stands alone. */
+export function printOpenQuestions(
+  terminal: Terminal,
+  { choice }: RecoveryPlan,
+  questions: readonly PlanFinding[],
+  flags: Flags,
+): void {
+  if (choice === undefined) return printQuestions(terminal, questions, flags);
+  const others = questions.filter((question) => !hasAnswers(question) && !question.text.startsWith("[sb] "));
+  for (const { text } of others.slice(0, OTHER_PROBLEMS_MAX)) print(terminal, `Also: ${visibleLine(text)}\n`);
+  // An answer is about both databases.
+  const { db: _db, ...wholeSite } = flags;
+  const confirmed = flags.yes === true ? " --yes" : "";
+  printChoice(terminal, choice, ({ keep }) => commandOf({ ...wholeSite, keep }, []) + confirmed);
+}
+
 export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
   printTasks(terminal, questions, flags);
   printCommandAfterTasks(terminal, questions, flags);
@@ -166,7 +194,7 @@ export function printTasks(terminal: Terminal, questions: readonly PlanFinding[]
 }
 
 export function printCommandAfterTasks(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
-  if (questions.length === 0) return;
+  if (questions.length === 0 || questions.some(hasAnswers)) return;
   // The next recovery is for a host that is back, so it must no longer be called stopped.
   const next = questions.every(({ code }) => code === "LEFT_OUT") ? { ...flags, stopped: [] } : flags;
   const [again, agreeing] = [commandOf(next, []), commandOf(next, questions)];
@@ -214,7 +242,7 @@ export function printEnd(
     terminal.out(backupAdvice(site, flags));
   else if (plan.questions.length === 0) printStatusCommand(terminal, flags);
   printConversion(terminal, result, flags);
-  printQuestions(terminal, plan.questions, flags);
+  printOpenQuestions(terminal, plan, plan.questions, flags);
 }
 
 /** On Kube-OVN, the site's backups are normally on the chart's volume, which a backup on this machine would not reach. */

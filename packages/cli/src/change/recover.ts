@@ -1,6 +1,8 @@
 /** `ovnha recover`: one command from a broken cluster to one that works, for both databases. */
 import type { Site } from "@ovnha/cluster";
 import {
+  type AcceptOptions,
+  acceptCluster,
   PlanError,
   type PlanFinding,
   type PreparedRecovery,
@@ -15,31 +17,32 @@ import { examineShown } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";
 import { type Notice, printNotices, typedNotices } from "../report/notices.ts";
 import { resolveSite } from "../site/site.ts";
+import { collect } from "../terminal/arguments.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { print } from "../terminal/text.ts";
+import { print, printNote } from "../terminal/text.ts";
+import { acceptShown } from "./accept-cluster.ts";
 import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "./recover-facts.ts";
-import { isAwaited, printEnd, printQuestions, printSummary } from "./recover-text.ts";
+import { isAwaited, printEnd, printOpenQuestions, printSummary } from "./recover-text.ts";
 import { addStageOptions, type StageFlags } from "./restore-parts.ts";
 import { reachFiles } from "./workloads.ts";
 
 type Flags = ChangeFlags &
   RecoveryFlags &
   RiskFlags &
-  StageFlags & { readonly resume?: boolean; readonly undo?: boolean };
+  StageFlags & { readonly keep?: readonly string[]; readonly resume?: boolean; readonly undo?: boolean };
 
 const LOSSES = ["SECOND_CLUSTER", "NEWER_FILE"] as const;
 
 const HELP = `
 Depending on the fault, restarts or replaces members, removes stale server IDs,
 rebuilds the cluster from a database file or backup, and repairs ovn-northd.
-It also finishes an interrupted recovery, from any machine.
-To see every step in detail, run "ovnha runbook".`;
+It also finishes an interrupted recovery. "ovnha runbook" shows every step.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...LOSSES.map(riskName), "lose-writes"];
@@ -48,6 +51,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     "accept a data loss that an earlier run reported",
     risks,
   )
+    .addOption(
+      new Option("--keep <data>", "choose the data to keep, as an earlier run printed")
+        .argParser(collect)
+        .conflicts(["resume", "undo"]),
+    )
     .addOption(new Option("--resume", "continue the last recovery").conflicts("undo"))
     .option("--undo", "undo the last recovery")
     .option("--json", "print JSON")
@@ -86,13 +94,17 @@ async function recover(site: Site, flags: Flags, terminal: Terminal): Promise<nu
     }
     return EXIT.warning;
   }
+  // The operator has chosen the clusters that are in service, so only that answer has to be stored.
+  if (plan.isDone && prepared.clustersToAccept.length > 0)
+    return acceptShown(site, prepared.clustersToAccept, flags, terminal);
   if (flags.json !== true) show(terminal);
   const question = state === undefined ? "Run this plan?" : undo === false ? "Continue?" : "Undo the completed steps?";
   const idle = plan.blockers.length > 0 ? EXIT.warning : plan.isDone ? EXIT.good : undefined;
   const code = idle ?? (await confirm(terminal, flags, question, show));
   if (code === undefined) return run(prepared, flags, terminal);
   if (flags.json === true) printJson(terminal, { plan, causes, notices });
-  else if (state === undefined) printQuestions(terminal, [...new Set([...plan.blockers, ...beforeWait(plan)])], flags);
+  else if (state === undefined)
+    printOpenQuestions(terminal, plan, [...new Set([...plan.blockers, ...beforeWait(plan)])], flags);
   return code;
 }
 
@@ -117,6 +129,7 @@ async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<Pr
     ...known,
     stateFolder: memoryOf(site, terminal).folder,
     env: terminal.environment,
+    keep: flags.keep,
     stopped: flags.stopped,
     accept: LOSSES.filter((code) => flags.accept?.includes(riskName(code))),
     northboundFirst: flags.northboundFirst,
@@ -130,15 +143,20 @@ async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<Pr
     },
   })
     .catch((error: unknown) => {
-      const hasNothingToUndo = flags.undo === true && error instanceof PlanError && error.code === "NOT_FOUND";
-      throw hasNothingToUndo ? new UsageError(error.message) : error;
+      const isMisnamed = error instanceof PlanError && error.code === "NOT_FOUND" && (flags.undo ?? flags.keep);
+      throw isMisnamed ? new UsageError(error.message) : error;
     })
     .finally(progress.clear);
 }
 
-async function run({ plan, site, undo }: PreparedRecovery, flags: Flags, terminal: Terminal): Promise<number> {
+async function run(prepared: PreparedRecovery, flags: Flags, terminal: Terminal): Promise<number> {
+  const { plan, site, undo, clustersToAccept: clusters, survey } = prepared;
+  if (clusters.length > 0) await storeAnswer(site, { clusters }, terminal);
   const result = await executeShown(plan, terminal, { site, undo, takesBack: true });
   if (result.outcome === "done") await memoryOf(site, terminal).recordPlan(plan);
+  // The backups must know that the new cluster lacks the other side's rows on purpose.
+  const isAnswered = result.outcome === "done" && Object.keys(survey.kept ?? {}).length > 0;
+  if (isAnswered && plan.rebuilt.length > 0) await storeAnswer(site, { databases: plan.rebuilt }, terminal);
   const questions = result.outcome === "done" ? await stillOpen(plan, site, flags, terminal) : beforeWait(plan);
   const ended = { ...plan, questions };
   const failed = result.outcome === "stopped" ? plan.steps.find(({ id }) => id === result.step) : undefined;
@@ -148,6 +166,18 @@ async function run({ plan, site, undo }: PreparedRecovery, flags: Flags, termina
     printJson(terminal, { plan: ended, result: resultJson(plan, result), ...(notices.length > 0 ? { notices } : {}) });
   else printEnd(terminal, ended, site, result, flags, notices);
   return exitOf(result, terminal) || (undo !== false || questions.length === 0 ? EXIT.good : EXIT.warning);
+}
+
+/** The plan has shown the operator what is lost, so this acceptance does not ask again. */
+async function storeAnswer(site: Site, chosen: AcceptOptions, terminal: Terminal): Promise<void> {
+  const { signal } = terminal;
+  const { plan, failures } = await acceptCluster(site, {
+    ...chosen,
+    stateFolder: memoryOf(site, terminal).folder,
+    signal,
+  });
+  for (const text of [...plan.blockers.map((blocker) => blocker.text), ...failures])
+    printNote(terminal, `your answer was not stored everywhere: ${text}`);
 }
 
 /** Servers use a repaired link again after up to 8 s, so a link that was down before the plan may work by its end. */

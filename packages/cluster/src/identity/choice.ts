@@ -25,6 +25,7 @@ export const YOUNG_MS: number = 7 * 86_400_000;
 const SAME_WIPE_MS = 86_400_000;
 /** A decision and a write get their times on different hosts, whose clocks may differ by this much. In ms. */
 export const CLOCK_MARGIN_MS = 600_000;
+const NO_EVIDENCE: DatabaseEvidence = { clusters: [] };
 
 /**
  * Returns the choice for both databases. If the caller knows nothing about Northbound, Southbound is judged by the same rules.
@@ -34,26 +35,51 @@ export const CLOCK_MARGIN_MS = 600_000;
  * Southbound was renewed five days ago, and today two members lose Northbound. Southbound does not go back to its old backup.
  */
 export function chooseSiteData({ nb, sb }: SiteEvidence, nowMs: number): SiteChoice {
-  const north = choose(nb ?? { clusters: [] }, nowMs, () => false);
-  const lostMs = nb === undefined ? Number.NEGATIVE_INFINITY : timeOfLoss(combine(nb.clusters, nowMs), north);
+  const north = choose(nb ?? NO_EVIDENCE, nowMs);
+  const northbounds = combine(nb?.clusters ?? [], nowMs);
+  const lostMs = nb === undefined ? Number.NEGATIVE_INFINITY : timeOfLoss(northbounds, north);
   const recordedIds = [sb?.rememberedId, ...(sb?.decisions ?? []).map(({ clusterId }) => clusterId)];
-  const south = choose(sb ?? { clusters: [] }, nowMs, (cluster, others) => {
+  const chosen = northbounds.find(({ clusterId }) => clusterId === north.clusterId && north.rule !== "question");
+  const south = choose(following(chosen, sb ?? NO_EVIDENCE, nowMs), nowMs, (cluster, others) => {
     const isAlone = isPresent(cluster) && !others.some((one) => isPresent(one) || recordedIds.includes(one.clusterId));
     return isAlone && (cluster.firstMs ?? nowMs) < lostMs - SAME_WIPE_MS;
   });
   return { nb: north, sb: south };
 }
 
-/** Applies the rules in their order. Each one rules clusters out, and more than one survivor is a question for the operator. */
+/**
+ * Southbound's rows are not compared, because the chassis refill any Southbound. Instead, if Northbound carries earlier data on, so
+ * does the only Southbound on the same members, or else the only one whose last backup was taken together with Northbound's.
+ */
+function following(northbound: Cluster | undefined, sb: DatabaseEvidence, nowMs: number): DatabaseEvidence {
+  if (northbound === undefined || northbound.contains.length === 0) return sb;
+  const clusters = combine(sb.clusters, nowMs);
+  const [partner, second] = clusters.filter(({ members, lastMs = Number.NaN }) =>
+    isPresent(northbound)
+      ? members.some((member) => northbound.members.includes(member))
+      : members.length === 0 && Math.abs(lastMs - (northbound.lastMs ?? Number.NaN)) < CLOCK_MARGIN_MS,
+  );
+  if (partner === undefined || second !== undefined) return sb;
+  const contains = idsOf(clusters.filter((other) => other !== partner && !other.hasLeader));
+  return { ...sb, clusters: [...sb.clusters, { clusterId: partner.clusterId, contains }] };
+}
+
+/**
+ * Applies the rules in their order. Each one rules clusters out, and more than one survivor is a question for the operator.
+ * `mayBeIntended` is set for Southbound, where a cluster that has served for a week also outranks all earlier backups.
+ */
 function choose(
   { clusters: evidence, pinnedId, rememberedId, decisions = [] }: DatabaseEvidence,
   nowMs: number,
-  mayBeIntended: (cluster: Cluster, others: readonly Cluster[]) => boolean,
+  mayBeIntended?: (cluster: Cluster, others: readonly Cluster[]) => boolean,
 ): ClusterChoice {
+  const isRefillable = mayBeIntended !== undefined;
   const [decision] = decisions.toSorted((a, b) => b.atMs - a.atMs);
   const decided = decision && { clusterId: decision.clusterId, lastMs: decision.atMs, confirmedMs: decision.atMs };
   const remembered = rememberedId === undefined ? undefined : { clusterId: rememberedId };
-  const clusters = combine([...evidence, ...[decided, remembered].filter((one) => one !== undefined)], nowMs);
+  const all = combine([...evidence, ...[decided, remembered].filter((one) => one !== undefined)], nowMs);
+  // A cluster that was rejected for its new global row has not replaced the data that it carries on.
+  const clusters = all.map((one) => (all.some((other) => carriesOn(one, other)) ? { ...one, isRejected: false } : one));
   const undecided = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters));
   const open = undecided.filter((cluster) => !undecided.some((other) => carriesOn(other, cluster)));
   const bootstraps = clusters.filter((cluster) =>
@@ -70,15 +96,17 @@ function choose(
     bootstraps: idsOf(bootstraps).filter((id) => id !== clusterId),
   });
   if (pinnedId !== undefined) return result(pinnedId, "site-file");
+  const isRenewal = (cluster: Cluster, earlier: Cluster): boolean =>
+    isRefillable && isPresent(cluster) && !isPresent(earlier) && isEstablished(cluster, nowMs);
 
   const candidates = open.filter((cluster) => {
     const others = open.filter((other) => other !== cluster);
-    const hasPredecessor = undecided.some((other) => carriesOn(cluster, other));
-    const isRejected = staysRejected(cluster) && !isEstablished(cluster, nowMs) && !hasPredecessor;
-    const isIntruder = bootstraps.includes(cluster) || isRejected;
-    return !isIntruder || mayBeIntended(cluster, others);
+    const isIntruder = bootstraps.includes(cluster) || (staysRejected(cluster) && !isEstablished(cluster, nowMs));
+    return !isIntruder || mayBeIntended?.(cluster, others) === true;
   });
-  const survivors = candidates.filter((cluster) => !candidates.some((other) => succeeds(other, cluster, nowMs)));
+  const isSucceeded = (cluster: Cluster): boolean =>
+    candidates.some((other) => succeeds(other, cluster, nowMs) || isRenewal(other, cluster));
+  const survivors = candidates.filter((cluster) => !isSucceeded(cluster));
 
   // If a decision has replaced the cluster that this machine remembers, the machine expects the decided one instead.
   const expectedId = remembered && (idsOf(open).includes(remembered.clusterId) ? rememberedId : decision?.clusterId);
@@ -117,14 +145,14 @@ function isRuledOutBy(decision: OperatorDecision | undefined, cluster: Cluster, 
 }
 
 /**
- * A cluster on the members carries an earlier one on if it has all its named rows. If the members have both, and both have the same
- * rows, the other rules decide.
+ * A cluster carries an earlier one on if it has all its named rows. A backup never takes the place of a member's file for that reason.
+ * If the members have both clusters, and both have the same rows, the other rules decide.
  *
  * For example, an operator repairs a wipe with `ovsdb-client restore`. That gives every row a new UUID, but loses none.
  */
 function carriesOn(cluster: Cluster, earlier: Cluster): boolean {
-  if (!isPresent(cluster) || !cluster.contains.includes(earlier.clusterId) || earlier.hasLeader) return false;
-  if (isPresent(earlier) && earlier.contains.includes(cluster.clusterId)) return false;
+  if (!cluster.contains.includes(earlier.clusterId) || earlier.hasLeader) return false;
+  if (isPresent(earlier) && (!isPresent(cluster) || earlier.contains.includes(cluster.clusterId))) return false;
   return cluster.hasLeader === true || (cluster.lastMs ?? Number.NaN) > (earlier.lastMs ?? Number.NaN);
 }
 
@@ -137,8 +165,7 @@ function carriesOn(cluster: Cluster, earlier: Cluster): boolean {
  * file has the site's data. By contrast, a cluster that began a month after the original's last use is a new installation.
  */
 function isWipeBootstrap(cluster: Cluster, original: Cluster, clusters: readonly Cluster[], nowMs: number): boolean {
-  if (isSameLine(cluster, original) || !cluster.members.every((member) => original.places.includes(member)))
-    return false;
+  if (isSameLine(cluster, original) || !isInPlaceOf(cluster, original)) return false;
   const line = lineOf(cluster, clusters);
   const [start = cluster] = line;
   if (start.beganWithRows || line.some(isApproved)) return false;
@@ -152,23 +179,27 @@ function isWipeBootstrap(cluster: Cluster, original: Cluster, clusters: readonly
   return isOriginalOlder && firstMs <= inUseUntil(original, cluster, nowMs) + YOUNG_MS;
 }
 
+/** A backup lists the members of its own day. So if no member has the original any more, some may have been replaced since. */
+function isInPlaceOf({ members }: Cluster, original: Cluster): boolean {
+  const known = members.filter((member) => original.places.includes(member));
+  return known.length === members.length || (known.length > 0 && !isPresent(original));
+}
+
 /**
  * A cluster succeeds an earlier one if it was used later, and if one of these facts shows that the site has moved on:
  *
  * - It was confirmed after the earlier one began, as by a backup that was verified beside that one's backups.
  * - It has the same line of data, and began after the earlier one's last use, as after a manual restore.
- * - It has rows, and has been used for a week in which the earlier one was not.
  *
  * For example, all members return from disk snapshots that predate a rebuild, and clients write to them. The old cluster is then
- * used later than the rebuilt one, but none of the three facts holds. Each has writes that the other lacks, so ovnha asks.
+ * used later than the rebuilt one, but neither fact holds. Each has writes that the other lacks, so ovnha asks.
  */
 function succeeds(cluster: Cluster, earlier: Cluster, nowMs: number): boolean {
   if (cluster === earlier || !isUsedLater(cluster, earlier, nowMs)) return false;
-  const { confirmedMs = Number.NaN, firstMs = Number.NaN, lastMs = Number.NaN } = cluster;
+  const { confirmedMs = Number.NaN, firstMs = Number.NaN } = cluster;
   const endMs = inUseUntil(earlier, cluster, nowMs);
   if (confirmedMs > (earlier.firstMs ?? Number.NEGATIVE_INFINITY)) return true;
-  if (isSameLine(cluster, earlier) && (endMs <= firstMs || cluster.ancestors.includes(earlier.clusterId))) return true;
-  return !staysRejected(cluster) && !cluster.isEmpty && lastMs - Math.max(firstMs, endMs) > YOUNG_MS;
+  return isSameLine(cluster, earlier) && (endMs <= firstMs || cluster.ancestors.includes(earlier.clusterId));
 }
 
 /** If two clusters have run side by side, the one that is still on the members has outlasted the other. */

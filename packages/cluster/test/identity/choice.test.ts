@@ -31,7 +31,54 @@ const HISTORIES: [string, DatabaseEvidence, clusterId: string | undefined, rule:
     "a restore was reverted by hand, and clients have written for weeks",
     { clusters: [cluster("original", 60, 0, on(["m3"])), cluster("restored", 21, 21, copy)], decisions: [restored] },
     "original",
+    "question",
+  ],
+  [
+    "a restore was reverted by hand, and the restored cluster has no row of its own",
+    {
+      clusters: [
+        cluster("original", 60, 0, { ...on(["m3"]), contains: ["restored"] }),
+        cluster("restored", 21, 21, copy),
+      ],
+      decisions: [restored],
+    },
+    "original",
     "newest",
+  ],
+  [
+    "ovsdb-client restore has repaired a wipe, and two members are wiped ten days later",
+    {
+      clusters: [
+        cluster("original", 60, 11, { confirmedMs: ago(11) }),
+        cluster("repaired", 10, 0.1, { ...on(["m3"]), isRejected: true, contains: ["original"] }),
+        { ...wipe, ...on(["m1", "m2"], ["m1", "m2"]) },
+      ],
+    },
+    "repaired",
+    "before-wipe",
+  ],
+  [
+    "a refill has exactly the rows of the surviving file",
+    {
+      clusters: [
+        { ...original, ...on(["m3"]), contains: ["wipe"] },
+        { ...wipe, ...on(["m1", "m2"], ["m1", "m2"]), contains: ["original"] },
+      ],
+    },
+    "original",
+    "before-wipe",
+  ],
+  [
+    "a member was replaced after the last backup, and then all were wiped",
+    { clusters: [{ ...backedUp, places: ["m1", "m2"] }, wipe] },
+    "original",
+    "before-wipe",
+  ],
+  [
+    "a wipe has gone unnoticed, with two writes that are nine days apart",
+    { clusters: [cluster("original", 60, 10, { confirmedMs: ago(10) }), cluster("wipe", 9, 0, on(ALL))] },
+    "wipe",
+    "question",
   ],
   [
     "the old cluster has kept running beside a restored one",
@@ -137,7 +184,7 @@ const HISTORIES: [string, DatabaseEvidence, clusterId: string | undefined, rule:
     "it returns to a site that has been in use for weeks",
     { clusters: [cluster("earlier", 90, 40, on(["m3"])), cluster("new", 20, 0, on(["m1", "m2"]))] },
     "new",
-    "newest",
+    "question",
   ],
   [
     "a wipe has gone unnoticed for weeks, with hardly a write",

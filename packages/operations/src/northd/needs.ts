@@ -13,6 +13,8 @@ import {
   isSavedFile,
 } from "../steps/decision.ts";
 import type { NorthdState } from "../survey/facts.ts";
+import { acceptedClusters } from "../survey/identity-records.ts";
+import type { Server } from "../survey/server.ts";
 import type { Survey } from "../survey/survey.ts";
 import type { NorthdIntent } from "./plan.ts";
 import { type Instance, mayRun, type NorthdSituation } from "./state.ts";
@@ -67,7 +69,7 @@ type ResetOptions = { readonly resetClients?: boolean | undefined; readonly hasS
 /** Returns what a recovery wants, once it is settled which Northbound is the real one. */
 export function recoveryNeeds(
   { instances, isErased }: NorthdSituation,
-  { hosts, hadNorthd, notices }: Survey,
+  { hosts, hadNorthd, notices, kept, accepted = [], observation }: Survey,
   decisions: readonly Decision[],
   { resetClients = false, hasStaleClients = false }: ResetOptions = {},
 ): NorthdNeeds {
@@ -115,9 +117,13 @@ export function recoveryNeeds(
   const [last] = hosts.records ?? [];
   const isUndone = north.works && south.works && (last?.stage === "undone" || last?.undoes !== undefined);
   // A reset takes away what keeps an instance from an accidental cluster, so every member must be known to have none.
-  // An instance that has never written to this Northbound may refuse one that was created by hand, without the rows.
+  // An instance that has never written to this Northbound may refuse one that was created by hand, without the rows. Only an
+  // operator can say that it is the right one.
+  const isChosen =
+    kept?.nb !== undefined || [...accepted, ...acceptedClusters(observation)].includes(north.clusterId ?? "");
+  const mayServe = hadNorthd !== false || isChosen;
   const isStale =
-    ((isCutOff && hadNorthd !== false) || (isUndone && paused.some(({ folder }) => folder !== undefined))) &&
+    ((isCutOff && mayServe) || (isUndone && paused.some(({ folder }) => folder !== undefined))) &&
     decisions.every(hasOneCluster);
   const isDown = !runs && paused.length + missing.length > 0;
   const problems = [
@@ -128,11 +134,13 @@ export function recoveryNeeds(
   const questions = [
     ...erased,
     ...(isDown && paused.length + stopped.length === 0 ? [NOT_STARTED] : []),
-    ...(isCutOff && !isStale ? [hadNorthd === false ? NEVER_SERVED : NOT_RESET] : []),
+    ...(isCutOff && !isStale ? [mayServe ? NOT_RESET : NEVER_SERVED] : []),
   ];
   // Unless the examination has seen a refusal, the instances may only be looking for a new leader.
   const isOnlyNorthd = !isUndone && notices?.every(({ code }) => code !== "northd-stale") === true;
-  const reset = owedReset ?? (isStale ? { members, runs: resetClients, isOnlyNorthd } : undefined);
+  const isOutranked = decisions.some(discardsLongerLog) && decisions.every(hasOneCluster);
+  const everyClient = isOutranked ? { members, runs: resetClients } : owedReset;
+  const reset = everyClient ?? (isStale ? { members, runs: resetClients, isOnlyNorthd } : undefined);
   return {
     start: [...new Set([...stopped, ...(discardOf(north).servers.length > 0 ? unobservable(instances) : [])])],
     resume: paused,
@@ -141,6 +149,13 @@ export function recoveryNeeds(
     problems,
     questions,
   };
+}
+
+/** The clients of a discarded cluster reject the one that stays as stale, if its log is shorter. A rebuild begins above both. */
+function discardsLongerLog(decision: Decision): boolean {
+  const lastIndex = (servers: readonly Server[]): number => Math.max(0, ...servers.map(({ log }) => log.index));
+  const own = decision.servers.filter(({ clusterId }) => clusterId === decision.clusterId);
+  return !isRebuilt(decision) && lastIndex(discardOf(decision).servers) > lastIndex(own);
 }
 
 function isLargeRebuild({ outcome }: Decision): boolean {

@@ -6,7 +6,7 @@ import type { Plan, PlanFinding } from "../plan/plan.ts";
 import type { PlanState } from "../plan/progress.ts";
 import { type PlanRecord, recordOf } from "../plan/record.ts";
 import { clustersOf } from "../survey/clusters.ts";
-import { CONSENT_MS, type Copy, copyOf, sizeOfData, wasWrittenSince } from "../survey/copies.ts";
+import { CONSENT_MS, type Copy, copyOf, sourceOf, wasWrittenSince } from "../survey/copies.ts";
 import { unpermittedCopies } from "../survey/permission.ts";
 import { namesOf, type Server, STANDALONE } from "../survey/server.ts";
 import { type Situation, situationsOf } from "../survey/situation.ts";
@@ -77,7 +77,7 @@ function clusterBlockers(plan: Plan, site: Site, state: PlanState, survey: Surve
         return { ...copy, isLossAccepted };
       });
     // The plan has made its new files already, so they lack every later write.
-    const source = { clusterId, lastWriteMs: Number.NEGATIVE_INFINITY, size: sizeOfData(situation, clusterId) };
+    const source = { ...sourceOf(situation, clusterId, nowMs), lastWriteMs: Number.NEGATIVE_INFINITY };
     const sourceHasLeader = leader?.clusterId === clusterId;
     const northbound = key === "sb" ? earlier : undefined;
     earlier = leftBehind;

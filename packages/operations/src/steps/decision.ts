@@ -3,6 +3,8 @@ import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import type { Listed, Server } from "../survey/server.ts";
+import type { Side } from "../survey/sides.ts";
+import type { RowSample } from "../survey/survey.ts";
 
 /** What a plan does to a database. Whatever the outcome, its `questions` are left for the operator. */
 export type Outcome = { readonly questions: readonly Question[] } & (
@@ -61,6 +63,8 @@ export interface Rebuild {
   readonly members: readonly Server[];
   /** The members that are left out, because the operator has confirmed that they stay stopped. */
   readonly away: readonly string[];
+  /** The operator has chosen the source over the other files of its cluster, which may still accept writes. */
+  readonly isChosen?: boolean | undefined;
   /** The highest log index that a client may have seen. */
   readonly highestIndex: number;
   readonly discard: Discard;
@@ -88,7 +92,33 @@ export interface Discard {
 export interface Question extends PlanFinding {
   /** The parts of `text`, if it is about one member. The summary merges equal causes; plans do not store this. */
   readonly subject?: { readonly member: string; readonly cause: string };
+  /** The IDs of the sides that may have the site's data instead of the chosen cluster. Plans do not store this. */
+  readonly rivals?: readonly string[] | undefined;
 }
+
+/** The question of which data is the site's. */
+export type DataChoice = {
+  readonly database: string;
+  /** The one that loses least is first. */
+  readonly answers: readonly DataAnswer[];
+};
+
+/** Data with which the site could continue. Times are in ms since 1970, and what is undefined is not known. */
+export type DataAnswer = {
+  /** The value of the option `keep` that chooses this data. The first word names it, and the second its Southbound. */
+  readonly keep: readonly string[];
+  /** Such as `cluster 1a2b3c4d, in service on m1, m2`. */
+  readonly place: string;
+  /** The rows that clients have stored in it. */
+  readonly rows: number | undefined;
+  readonly lastWriteMs: number | undefined;
+  /** When it was created without rows, as after an installation or a disk wipe. */
+  readonly beganEmptyMs: number | undefined;
+  /** The sum of the losses. A side that could not be compared counts with all its rows. */
+  readonly lostRows: number;
+  /** For each other answer, by its first word: the rows that it has and this one lacks, if they were compared. */
+  readonly losses: readonly ({ readonly from: string } & Partial<RowSample>)[];
+};
 
 /** The description of a database's state for the operator. */
 export interface Report {
@@ -100,8 +130,7 @@ export interface Report {
   readonly clientOutages: readonly Question[];
   /** Problems of a cluster that needs no recovery. */
   readonly warnings: readonly Question[];
-  /** The path of a backup that may have newer data than the plan would keep. */
-  readonly backupInQuestion?: string | undefined;
+  readonly choice?: DataChoice | undefined;
 }
 
 /** An outcome, with the facts about its database that the steps need. */
@@ -119,6 +148,8 @@ export interface Decision {
   readonly timerMs: number;
   readonly outcome: Outcome;
   readonly report: Report;
+  /** While it is open which data is the site's: the data that an answer can name. */
+  readonly sides?: readonly Side[] | undefined;
 }
 
 export type Rebuilt = Decision & { readonly outcome: Rebuild };
@@ -150,7 +181,7 @@ export function awaitsResync(decisions: readonly Decision[]): boolean {
 }
 
 /** Returns whether the plan ends with a verified, working cluster. */
-export function endsWorking({ outcome: { kind } }: Decision): boolean {
+export function endsWorking({ outcome: { kind } }: Pick<Decision, "outcome">): boolean {
   return kind === "healthy" || kind === "repair" || kind === "rebuild";
 }
 

@@ -99,9 +99,9 @@ function fileEffect(context: PlanContext, target: Target, clusters: readonly New
   const { key } = target;
   const names = serving(site, key).map(({ name }) => name);
   const common = { database: DATABASE_NAMES[key], member: target.member.name };
-  const { source } = clusters.find((cluster) => cluster.source.database === key) ?? {};
+  const { source, isChosen } = clusters.find((cluster) => cluster.source.database === key) ?? {};
   const owner = site.members.find(({ name, databases }) => name === source?.at && databases[key].file === source.path);
-  const create = { ...common, type: "create", ...(owner && { from: owner.name }) } as const;
+  const create = { ...common, type: "create", ...(owner && !isChosen && { from: owner.name }) } as const;
   // Like a finished cluster, a standalone database is never stale to its clients.
   const isAcceptedByClients = context.standalone?.includes(key) || (createsCluster(context, key) && source);
   if (isAcceptedByClients) return { ...create, members: names };

@@ -9,6 +9,8 @@ export interface NewCluster {
   readonly source: SourceFacts;
   /** Whether entries of a member's file count that it does not mark as committed. */
   readonly includeUncommitted: boolean;
+  /** The operator has chosen a member's file over the rest of its cluster, so it replaces the rows as a backup does. */
+  readonly isChosen?: boolean | undefined;
   /** The highest log index of which anything is known. */
   readonly highestIndex: number;
   /** When the plan is made, in ms since 1970. */

@@ -14,6 +14,10 @@ export function clustersOf(servers: readonly Server[]): Map<string, Server[]> {
   return clusters;
 }
 
+export function hasLeader(servers: readonly Server[]): boolean {
+  return servers.some(({ view }) => view.row?.leader === true);
+}
+
 export function lists(listed: readonly Listed[], address: string | undefined): boolean {
   return listed.some((line) => isSameAddress(line.address, address));
 }
@@ -57,6 +61,7 @@ export function judgeOther({ clusterId = "" }: Server, { key, servers, listed, o
   const isRelated =
     listed.length === 0 ||
     isOneWorkload(servers) ||
+    options.kept?.[key]?.related?.includes(clusterId) === true ||
     addresses.some((address) => ours.some((one) => isSameAddress(one, address)));
   if (!isRelated || !addresses.every(isInSite)) return "foreign";
   if (options.rows?.[key]?.[clusterId] === 0) return "empty";

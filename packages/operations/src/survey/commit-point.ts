@@ -29,7 +29,9 @@ export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: 
       if (record.accidental?.includes(clusterId) === true) return false;
       return serverRowOf(seen)?.leader === true || lastWriteMs > (updatedMs ?? atMs) + CLOCK_MARGIN_MS;
     });
-    return isBackInService || (inPlace.length > 0 && !hasMovedFile(record, hosts));
+    // A recovery keeps the site's data, so it can be finished if there is no file to rename.
+    const needsRename = inPlace.length > 0 || record.kind === "restore";
+    return isBackInService || (needsRename && !hasMovedFile(record, hosts));
   });
 }
 

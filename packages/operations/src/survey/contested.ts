@@ -1,6 +1,6 @@
 /** Applies the permission to the sources of a restore. */
 import { clustersOf } from "./clusters.ts";
-import { type Copy, copyOf, sizeOfData } from "./copies.ts";
+import { type Copy, copyOf, sourceOf } from "./copies.ts";
 import type { ContestedCluster, SourceFacts } from "./facts.ts";
 import { unpermittedCopies } from "./permission.ts";
 import type { Situation } from "./situation.ts";
@@ -19,7 +19,7 @@ export function contestedClusters(
     const leftBehind = [...clustersOf(servers)]
       .filter(([id]) => !lineage.generations(clusterId).includes(id))
       .map(([id, own]) => copyOf(situation, clusterId, id, own, nowMs));
-    const source = { clusterId, lastWriteMs: takenMs, size: sizeOfData(situation, clusterId) };
+    const source = { ...sourceOf(situation, clusterId, nowMs), lastWriteMs: takenMs };
     const northbound = key === "sb" ? earlier : undefined;
     earlier = leftBehind;
     return unpermittedCopies({ source, sourceHasLeader: false, northbound, leftBehind })

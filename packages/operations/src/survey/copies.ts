@@ -1,9 +1,11 @@
 /** Describes the data of one cluster for the permission. */
-import type { DatabaseKey } from "@ovnha/cluster/internal/core";
-import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
+import { CLOCK_MARGIN_MS, type Cluster, combine, type DatabaseEvidence, isSameLine } from "@ovnha/cluster/internal";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
+import { clustersOf, hasLeader } from "./clusters.ts";
 import { isAbandonedRestore } from "./commit-point.ts";
 import type { Acceptance } from "./identity-records.ts";
+import { savedFiles } from "./file-evidence.ts";
 import type { Lineage } from "./lineage.ts";
 import type { Server } from "./server.ts";
 import type { ClusterBackups, Evidence } from "./survey.ts";
@@ -11,7 +13,9 @@ import type { ClusterBackups, Evidence } from "./survey.ts";
 type Database = {
   readonly key: DatabaseKey;
   readonly options: Evidence;
+  readonly servers: readonly Server[];
   readonly lineage: Lineage;
+  readonly evidence: DatabaseEvidence;
   readonly abandoned: readonly PlanRecord[];
   readonly acceptance?: Acceptance | undefined;
 };
@@ -39,16 +43,21 @@ export type Copy = {
   readonly clientRows: number | undefined;
   /** Northbound's client rows, or all rows of Southbound. */
   readonly size: number | undefined;
+  /** How many of its rows the source lacks, if they were compared. */
+  readonly ownRows: number | undefined;
   /** By a flag, or by the record of a plan that is being continued. */
   readonly isLossAccepted: boolean;
 };
 
 export type Copies = {
-  readonly source: Pick<Copy, "clusterId" | "lastWriteMs" | "size">;
+  readonly source: Pick<Copy, "clusterId" | "lastWriteMs" | "size"> & {
+    /** When an operator last chose it, or a backup found it to continue the earlier ones. */
+    readonly approvedMs: number | undefined;
+  };
   readonly sourceHasLeader: boolean;
   /** Set for Southbound: the Northbound copies that are left behind too. */
   readonly northbound: readonly Copy[] | undefined;
-  /** Each other cluster whose files the plan takes out of service and, for a rebuild, each one with a later backup. */
+  /** Each other cluster whose files the plan takes out of service, and each one that has backups or set-aside files. */
   readonly leftBehind: readonly Copy[];
 };
 
@@ -69,17 +78,53 @@ export function copyOf(
     clusterId: id,
     servers,
     path: backups?.path,
-    isOnSourceLine: isSameLine(situation, source, id),
+    isOnSourceLine: isOnLineOf(situation, source, id, nowMs),
     isDisputed: false,
-    beganWithRows: facts?.began === "with rows" || backups?.beganWithRows === true,
+    beganWithRows: clusterOf(situation, id, nowMs).beganWithRows === true,
     isBeginningKnown: isInFiles && facts?.began !== "unknown",
     firstWriteMs: isInFiles ? facts?.bornMs : backups?.firstMs,
     lastWriteMs,
     clientRows: options.rows?.[key]?.[id] ?? backups?.clientRows,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
     size: sizeOf(situation, id) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
+    ownRows: options.uniqueRows?.[id]?.[source]?.count,
     isLossAccepted: hasRecordedConsent(situation, source, id, servers, nowMs),
   };
+}
+
+/** Describes the data of the cluster `id` as the source of a plan: its members' files, or else its saved ones. */
+export function sourceOf(database: Database, id: string, nowMs: number): Copies["source"] {
+  const { key, options, servers, lineage } = database;
+  const family = lineage.upTo(id);
+  const saved = savedFiles(key, options).filter(({ cid = "" }) => family.includes(cid));
+  const savedMs = saved.length === 0 ? undefined : Math.max(...saved.map(({ takenMs }) => takenMs));
+  const own = clustersOf(servers).get(id);
+  const lastWriteMs = own && (lastWriteOn(own) ?? options.clusters?.[key]?.[id]?.lastWriteMs);
+  return {
+    clusterId: id,
+    lastWriteMs: lastWriteMs ?? savedMs,
+    size: sizeOfData(database, id),
+    approvedMs: approvalOf(database, family, nowMs),
+  };
+}
+
+function approvalOf(database: Database, family: readonly string[], nowMs: number): number | undefined {
+  const { key, evidence, options } = database;
+  const decided = (evidence.decisions ?? []).filter(({ clusterId }) => family.includes(clusterId));
+  const confirmed = family.map((id) => clusterOf(database, id, nowMs)).filter(({ isOnlyFirst }) => !isOnlyFirst);
+  const saved = options.history?.databases[DATABASE_NAMES[key]];
+  const times = [
+    ...decided.map(({ atMs }) => atMs),
+    ...confirmed.map(({ confirmedMs }) => confirmedMs),
+    family.includes(saved?.clusterId ?? "") ? saved?.acceptedMs : undefined,
+  ].filter((ms) => ms !== undefined);
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+/** Returns all evidence about one cluster. */
+function clusterOf({ evidence }: Database, clusterId: string, nowMs: number): Cluster {
+  const parts = evidence.clusters.filter((part) => part.clusterId === clusterId);
+  return combine([{ clusterId }, ...parts], nowMs)[0] as Cluster;
 }
 
 function backupsOf({ key, options }: Database, id: string): ClusterBackups | undefined {
@@ -87,7 +132,7 @@ function backupsOf({ key, options }: Database, id: string): ClusterBackups | und
 }
 
 /** Returns the size of a cluster, or else that of its nearest relative whose size is known. */
-export function sizeOfData(situation: Database, id: string): number | undefined {
+function sizeOfData(situation: Database, id: string): number | undefined {
   const family = [id, ...situation.lineage.generations(id).reverse()];
   return family.map((each) => sizeOf(situation, each)).find((size) => size !== undefined);
 }
@@ -105,16 +150,12 @@ export function lastWriteOn(servers: readonly Server[]): number | undefined {
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-/** The global row survives a rebuild, a compaction and a manual restore, but not a bootstrap. Where it is unknown, the records tell. */
-function isSameLine(situation: Database, source: string, id: string): boolean {
-  const { key, options, lineage } = situation;
-  const [one, other] = [source, id].map(
-    (each) => options.clusters?.[key]?.[each]?.globalRow ?? backupsOf(situation, each)?.globalRow,
-  );
-  if (one !== undefined && other !== undefined) return one === other;
-  // No plan has completed a prepared file's cluster, so only its origin connects it.
-  const origin = lineage.originOf(source)?.source?.clusterId ?? source;
-  return [source, origin].some((each) => lineage.generations(each).includes(id));
+/** No plan has completed a prepared file's cluster, so only its origin connects it with others. */
+function isOnLineOf(database: Database, source: string, id: string, nowMs: number): boolean {
+  const [kept, other] = [clusterOf(database, source, nowMs), clusterOf(database, id, nowMs)];
+  const origin = database.lineage.originOf(source)?.source?.clusterId;
+  const family = origin === undefined ? [] : database.lineage.upTo(origin);
+  return isSameLine({ ...kept, ancestors: [...kept.ancestors, ...family, ...database.lineage.upTo(source)] }, other);
 }
 
 /**
@@ -142,7 +183,7 @@ export function hasRecordedConsent(
     const { stage, atMs, successions, accidental = [], awaitsResync } = record;
     const isUnfinished = unfinished.includes(record);
     const succession = successions.find(({ database }) => database === key);
-    if (succession?.source?.clusterId === id && !isSameLine(database, source, id)) return false;
+    if (succession?.source?.clusterId === id && !isOnLineOf(database, source, id, nowMs)) return false;
     const isReplaced = succession?.from.includes(id) === true;
     if (!accidental.includes(id) && !(isUnfinished && isReplaced)) return false;
     // An acceptance withdraws the verdict of a plan that took the cluster for a wipe bootstrap.
@@ -186,8 +227,4 @@ function isDiscardedByAcceptance(database: Database, source: string, id: string,
 export function wasWrittenSince({ stage, atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
   const marginMs = stage === "prepared" || hasLeader(servers) ? 0 : CLOCK_MARGIN_MS;
   return (lastWriteOn(servers) ?? updatedMs) > updatedMs + marginMs;
-}
-
-export function hasLeader(servers: readonly Server[]): boolean {
-  return servers.some(({ view }) => view.row?.leader === true);
 }

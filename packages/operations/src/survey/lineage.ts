@@ -2,6 +2,7 @@
 import type { KnownCluster } from "@ovnha/cluster/core";
 import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { INDEX_MAX, type PlanRecord, type Succession } from "../plan/record.ts";
+import type { SourceFacts } from "./facts.ts";
 
 export class Lineage {
   readonly #valid: readonly Succession[];
@@ -85,6 +86,12 @@ export class Lineage {
   /** Returns how the cluster was made, also if its files were never used. */
   originOf(id: string): Succession | undefined {
     return [...this.#valid, ...this.#void].find(({ to, source }) => to === id && source !== undefined);
+  }
+
+  /** Returns the source of a file that a plan has made, if no server has used it. It then has exactly the rows of that source. */
+  sourceOfUnused({ cid = "", index }: Pick<SourceFacts, "cid" | "index">): Succession["source"] {
+    const origin = this.originOf(cid);
+    return origin?.index !== undefined && index === origin.index ? origin.source : undefined;
   }
 
   /** Returns the file through which the rows of the cluster went into a new one. Undefined if they never did. */

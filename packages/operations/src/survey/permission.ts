@@ -1,4 +1,5 @@
 /** Decides whether a plan may leave data behind without asking. It looks at the copies, whichever cluster was chosen. */
+import { hasLeader } from "./clusters.ts";
 import type { Copies, Copy } from "./copies.ts";
 
 const DAY_MS = 86_400_000;
@@ -17,31 +18,43 @@ export function unpermittedCopies(copies: Copies): Copy[] {
       !(
         copy.isLossAccepted ||
         copy.clientRows === 0 ||
-        isContainedIn(copies.source, copy) ||
-        isSmallWipe(copies, copy)
+        REASONS.some((holds) => !copy.isDisputed && holds(copies, copy))
       ),
   );
 }
 
-/** The source continues the copy's data, and is at least as new. A file that is too damaged to show a time counts as older. */
-function isContainedIn(source: Copies["source"], copy: Copy): boolean {
-  if (!copy.isOnSourceLine || copy.isDisputed) return false;
-  return (copy.lastWriteMs ?? 0) <= (source.lastWriteMs ?? Number.POSITIVE_INFINITY);
+/** An unknown time is NaN in these, so that it permits nothing. */
+const REASONS = [isContinued, wasPassedOver, isSmallWipe];
+
+/** The source is at least as new, and it is on the copy's line or has all its named rows. */
+function isContinued({ source, sourceHasLeader }: Copies, copy: Copy): boolean {
+  const isOlder = (copy.lastWriteMs ?? Number.NaN) <= (source.lastWriteMs ?? Number.NaN);
+  if (copy.isOnSourceLine && isOlder) return true;
+  return copy.ownRows === 0 && !hasLeader(copy.servers) && (isOlder || sourceHasLeader);
 }
 
 /**
- * The copy began empty, and has collected little. It must have been in use for less than a day, unless the original still has a
+ * No member uses the copy, and the site has knowingly gone on without it. For example, an operator has accepted a new installation
+ * after the old one's last backup. Southbound needs no approval, because ovn-northd and the chassis have refilled it since.
+ */
+function wasPassedOver({ source, northbound }: Copies, { servers, lastWriteMs = Number.NaN }: Copy): boolean {
+  const times = [source.approvedMs, northbound === undefined ? undefined : source.lastWriteMs];
+  return servers.length === 0 && times.some((ms = Number.NaN) => lastWriteMs <= ms);
+}
+
+/**
+ * The copy began empty, and has collected little, or only rows that the source has too, as after a controller's refill. It must have been in use for less than a day, unless the original still has a
  * leader. For example, five stray ports that were written in the hour after a wipe may be discarded, but not the ports of a week.
  *
  * ovn-northd and the chassis refill a new Southbound within seconds. So its size does not count if its original has a leader, or if
  * it comes from the same wipe as a Northbound that is left behind.
  */
 function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy): boolean {
-  if (copy.isOnSourceLine || copy.beganWithRows || copy.isDisputed) return false;
-  const isSmall = (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
+  if (copy.isOnSourceLine || copy.beganWithRows) return false;
+  const isSmall = copy.ownRows === 0 || (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
   // A cluster whose beginning is not known can have begun at any time since the source's last write.
-  const earliestMs = copy.isBeginningKnown ? undefined : source.lastWriteMs;
-  const usedMs = (copy.lastWriteMs ?? Number.NaN) - Math.min(copy.firstWriteMs ?? Number.NaN, earliestMs ?? Infinity);
+  const earliestMs = copy.isBeginningKnown ? Number.POSITIVE_INFINITY : (source.lastWriteMs ?? Number.NaN);
+  const usedMs = (copy.lastWriteMs ?? Number.NaN) - Math.min(copy.firstWriteMs ?? Number.NaN, earliestMs);
   const isRefilled =
     northbound !== undefined && (sourceHasLeader || northbound.some((other) => isFromSameWipe(other, copy)));
   return (isSmall || isRefilled) && (usedMs < DAY_MS || sourceHasLeader);

@@ -9,11 +9,13 @@ import {
   type Site,
   viewDatabase,
 } from "@ovnha/cluster/internal/core";
+import type { DatabaseEvidence } from "@ovnha/cluster/internal";
 import { clustersOf } from "./clusters.ts";
 import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { abandonedPlans, isPreparedBy } from "./commit-point.ts";
 import { memberOf } from "../plan/site.ts";
+import { evidenceOf } from "./evidence.ts";
 import type { SourceFacts } from "./facts.ts";
 import { Lineage } from "./lineage.ts";
 import { type Identity, identify, type SurveyedDatabase } from "./own-cluster.ts";
@@ -39,6 +41,7 @@ export interface Situation extends Identity {
   readonly judged: Judged;
   readonly servers: readonly Server[];
   readonly lineage: Lineage;
+  readonly evidence: DatabaseEvidence;
   /** The plans whose new clusters have no claim to be the site's. */
   readonly abandoned: readonly PlanRecord[];
   /** The files that those plans have made, of both databases. They are not in `options.setAside`. */
@@ -69,17 +72,8 @@ export function situationsOf(site: Site, observation: Observation, evidence: Evi
     if (seen === undefined) return [];
     const past = options.history?.databases[seen.database];
     const lineage = new Lineage(options.hosts?.records, key, past?.ancestors === undefined ? siteRecordOf(seen) : past);
-    return [
-      {
-        key,
-        seen,
-        servers: serversOf(site, key, seen, options),
-        lineage,
-        options,
-        abandoned,
-        acceptance: acceptanceOf(seen),
-      },
-    ];
+    const found = { key, seen, servers: serversOf(site, key, seen, options), lineage, options, abandoned };
+    return [{ ...found, evidence: evidenceOf(found), acceptance: acceptanceOf(seen) }];
   });
   const situations = identify(databases, observation.endedMs).flatMap(
     (database) => situationOf(marked, database, prepared) ?? [],

@@ -68,8 +68,19 @@ export type UnreadFile = {
 /** A number of rows, and the first of them, such as `Logical_Switch sw0`. */
 export type RowSample = { readonly count: number; readonly examples: readonly string[] };
 
-/** The named rows that only the present Northbound cluster has, and those that only the backup at the path `backup` has. */
-export type UniqueRows = { readonly backup: string; readonly inCluster: RowSample; readonly inBackup: RowSample };
+/** By the IDs of two sides of a question: the Northbound rows that the first has, and the second lacks. */
+export type UniqueRows = Readonly<Record<string, Readonly<Record<string, RowSample>>>>;
+
+/** The operator's answer to the question of which data is the site's. */
+export type KeptData = {
+  readonly clusterId: string;
+  /** The backup that has this data, if no member has. */
+  readonly backup?: string | undefined;
+  /** The backup's path or a member's name, if that one file replaces the other files of its own cluster. */
+  readonly source?: string | undefined;
+  /** The clusters on the members that belong to this site, even if they share no member with the kept one. */
+  readonly related?: readonly string[] | undefined;
+};
 
 export interface Survey {
   /** What the servers answer, and the files that they use. */
@@ -86,10 +97,12 @@ export interface Survey {
   readonly clusterBackups?: { readonly [Key in DatabaseKey]?: readonly ClusterBackups[] } | undefined;
   /** Whether each working database continues its backups. */
   readonly continuity?: { readonly [Key in DatabaseKey]?: Continuity } | undefined;
-  /** Only if the operator must choose between the present cluster and a backup. */
+  /** Only if the other facts leave open which data is the site's. */
   readonly uniqueRows?: UniqueRows | undefined;
-  /** Only if the operator must choose between two Northbound clusters on the members: the rows that the other lacks, by cluster ID. */
-  readonly uniqueRowsByCluster?: Readonly<Record<string, RowSample>> | undefined;
+  /** The rows that clients have stored in each side that was compared. */
+  readonly comparedRows?: Readonly<Record<string, number>> | undefined;
+  /** Only if the operator has answered that question. */
+  readonly kept?: { readonly [Key in DatabaseKey]?: KeptData } | undefined;
   /** The site's databases besides Northbound and Southbound. A recovery reports their faults, but does not repair them. */
   readonly otherDatabases?: { readonly observation: Observation; readonly verdict: Verdict } | undefined;
   /** The best backups of the databases that may need one. Files of the continuous backup come first. */
@@ -120,7 +133,8 @@ export type Evidence = JudgeOptions &
     | "clusterBackups"
     | "continuity"
     | "uniqueRows"
-    | "uniqueRowsByCluster"
+    | "comparedRows"
+    | "kept"
     | "backups"
     | "handMade"
     | "setAside"

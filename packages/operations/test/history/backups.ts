@@ -1,11 +1,22 @@
 /** The backup directory, and the dumps that an operator keeps elsewhere. ovnha's catalogue decides each backup's label and mark. */
 import type { CatalogueEntry, Manifest } from "@ovnha/backup";
-import { describeDoubt, type Identity, SiteCatalogue } from "@ovnha/backup/internal";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
+import { findLosses } from "../../../backup/src/catalogue/backup-losses.ts";
+import { findLabel } from "../../../backup/src/take/edge/label.ts";
 import type { SourceFacts } from "../../src/survey/facts.ts";
 import { FILE_BYTES } from "./observation.ts";
-import { addressOf, BACKUP_DIRECTORY, type ClusterFile, type Data, rowsOf, site, type World } from "./world.ts";
+import {
+  addressOf,
+  BACKUP_DIRECTORY,
+  type ClusterFile,
+  type Data,
+  FORMER_HOST,
+  rowsOf,
+  site,
+  type World,
+} from "./world.ts";
 
+const NO_TRANSACTION = "00000000-0000-0000-0000-000000000000";
 const SHA256 = "0".repeat(64);
 
 /** A file on the operator's machine. A dump has no `entry`, so ovnha sees it only if it is the source of a restore. */
@@ -53,9 +64,12 @@ export class Backups {
     return this.#files.get(path);
   }
 
-  /** Returns the catalogue's answer about a running cluster, as `backup take` and `doctor` ask for it. */
-  identify(key: DatabaseKey, { clusterId, index, data }: ClusterFile): Identity {
-    const isChosen = this.#world.members.some(
+  /** Returns what `backup take` writes into the manifest of a running cluster. `doctor` asks the same two questions. */
+  label(
+    key: DatabaseKey,
+    { clusterId, index, data }: ClusterFile,
+  ): Promise<Pick<Manifest, "doubt" | "identity" | "loss">> {
+    const isChosen = this.#world.reachable.some(
       ({ disk }) =>
         disk[key].identity?.accepted?.clusterId === clusterId ||
         disk.records.some(
@@ -63,71 +77,73 @@ export class Backups {
             ["placed", "done"].includes(stage) && successions.some(({ to }) => to === clusterId),
         ),
     );
-    const catalogue = new SiteCatalogue(
-      this.entries(key),
-      isChosen ? { accepted: [clusterId] } : {},
-      this.#world.nowMs,
-    );
-    return catalogue.identifyRunning({ clusterId, index, globalRow: data.line.globalRow });
+    const taken = {
+      ...{ database: DATABASE_NAMES[key], globalRow: data.line.globalRow, rows: tablesOf(key, data) },
+      ...{ cluster: { cid: clusterId, index }, source: { kind: "server" } },
+    };
+    return findLabel(taken as never, site, BACKUP_DIRECTORY, {
+      site,
+      isSiteCluster: async () => isChosen || undefined,
+    });
   }
 
-  /** Does what `ovnha backup take` does. Returns whether any database could be read. */
-  take(): boolean {
+  /** Does what `ovnha backup take` does. Returns the new backups. */
+  async take(): Promise<SavedFile[]> {
     const createdAt = new Date(this.#world.nowMs).toISOString();
     const set = { id: this.#world.newId(), databases: Object.values(DATABASE_NAMES) };
-    const served = this.#served();
-    for (const [key, file] of served) {
-      const { clusterId, index, data } = file;
+    const taken: SavedFile[] = [];
+    for (const [key, file] of this.served()) {
+      const { clusterId, index, term, data, transactions } = file;
       const name = `${DATABASE_NAMES[key]}-${createdAt.replaceAll(/[-:]/g, "")}.db`;
       const manifest: Manifest = {
-        ...{ format: "ovnha-backup", formatVersion: 1, createdAt, durationMs: 1, set, schema: {} },
+        ...{ format: "ovnha-backup", formatVersion: 1, createdAt, durationMs: 1, set },
+        schema: { version: data.isConverted ? "7.1.0" : "7.0.0" },
         ...{ database: DATABASE_NAMES[key], rows: tablesOf(key, data), globalRow: data.line.globalRow },
-        cluster: { cid: clusterId, index, indexMax: index },
+        cluster: { cid: clusterId, index, indexMax: index, term, lastTransaction: transactions?.at(-1) },
         file: { name, compression: "none", bytes: FILE_BYTES, contentBytes: FILE_BYTES, sha256: SHA256 },
         source: { kind: "server", place: "leader", model: "clustered", warnings: [] },
         tool: { name: "ovnha", version: "0", engine: "native" },
-        ...labelOf(this.identify(key, file)),
+        ...(await this.label(key, file)),
       };
       const path = `${BACKUP_DIRECTORY}/${name}`;
-      const trust = manifest.doubt === undefined ? "unverified" : "doubtful";
-      const entry = { ...this.#entryOf(key, path, file), kind: "periodic", trust, manifest } as const;
-      // A backup passes verification if the catalogue finds no loss since the earlier ones.
-      const catalogue = new SiteCatalogue([entry, ...this.entries(key)], { own: [clusterId] }, this.#world.nowMs);
-      this.#add(key, path, data, catalogue.lastSound()?.path === path ? { ...entry, trust: "verified" } : entry);
+      const verified = this.periodic(key).flatMap(({ entry }) => (entry?.trust === "verified" ? entry : []));
+      const isSound = findLosses(manifest, verified as never).length === 0;
+      const trust = isSound ? "verified" : manifest.doubt === undefined ? "unverified" : "doubtful";
+      taken.push(this.#add(key, path, data, { ...this.#entryOf(key, path, file), kind: "periodic", trust, manifest }));
     }
-    return served.length > 0;
+    return taken;
   }
 
   /** Brings the continuous backup up to date. It refuses a cluster that the catalogue rejects. */
-  follow(): void {
+  async follow(): Promise<void> {
     const { nowMs } = this.#world;
-    for (const [key, file] of this.#served()) {
-      const { clusterId, index, data } = file;
+    for (const [key, file] of this.served()) {
+      const { clusterId, index, data, transactions = [] } = file;
       const current = this.at(this.#followed.get(key) ?? "")?.entry?.state;
-      const continues = current?.clusterId === clusterId && current.index <= index;
-      const identity = continues && current.doubt === undefined ? undefined : this.identify(key, file);
-      if (identity?.answer === "no") continue;
+      const continues =
+        current?.clusterId === clusterId && [NO_TRANSACTION, ...transactions].includes(current.lastTransaction ?? "");
+      const label = continues && current.doubt === undefined ? undefined : await this.label(key, file);
+      if (label?.doubt !== undefined && label.identity !== "unknown") continue;
       if (!continues) this.#followed.set(key, `${BACKUP_DIRECTORY}/continuous/${DATABASE_NAMES[key]}-${nowMs}.db`);
       const state = {
         ...({ format: "ovnha-stream", formatVersion: 1, startMs: nowMs, gaps: [] } as const),
         ...{ database: DATABASE_NAMES[key], clusterId, globalRow: data.line.globalRow },
-        ...{ snapshotBytes: FILE_BYTES, syncedBytes: FILE_BYTES },
+        ...{
+          snapshotBytes: FILE_BYTES,
+          syncedBytes: FILE_BYTES,
+          snapshotIndex: index,
+          snapshotRows: tablesOf(key, data),
+        },
         ...(continues && current),
-        ...(identity && labelOf(identity)),
-        ...{ index, currentMs: nowMs },
+        ...(label && { doubt: label.doubt, identity: label.identity }),
+        ...{ index, currentMs: nowMs, lastTransaction: transactions.at(-1) ?? NO_TRANSACTION },
       };
       const path = this.#followed.get(key)!;
       const { startMs, doubt } = state;
       const trust = doubt === undefined ? "verified" : "doubtful";
       const covered = [{ fromMs: startMs, toMs: nowMs }];
-      this.#add(key, path, data, {
-        ...this.#entryOf(key, path, file),
-        kind: "continuous",
-        startMs,
-        covered,
-        trust,
-        state,
-      });
+      const entry = { ...this.#entryOf(key, path, file), kind: "continuous", startMs, covered, trust, state } as const;
+      this.#add(key, path, data, entry);
     }
   }
 
@@ -149,7 +165,7 @@ export class Backups {
   }
 
   /** A database with several working clusters is not backed up. */
-  #served(): [DatabaseKey, ClusterFile][] {
+  served(): [DatabaseKey, ClusterFile][] {
     return DATABASE_KEYS.flatMap((key): [DatabaseKey, ClusterFile][] => {
       const [quorum, other] = this.#world.quorums(key);
       return quorum === undefined || other !== undefined ? [] : [[key, quorum.file]];
@@ -157,15 +173,9 @@ export class Backups {
   }
 }
 
-/** Returns the same label as `labelFor`, which the backup package does not export. */
-function labelOf(identity: Identity): Pick<Manifest, "doubt" | "identity"> {
-  if (identity.answer === "yes")
-    return { doubt: undefined, identity: identity.evidence === "accepted" ? "accepted" : undefined };
-  return { doubt: describeDoubt(identity), identity: identity.answer === "unknown" ? "unknown" : undefined };
-}
-
 /** Returns what `readSource` finds in a file. */
-export function sourceFactsOf({ key, path, data, takenMs, entry }: SavedFile, nowMs: number): SourceFacts {
+export function sourceFactsOf({ key, path, data, takenMs, entry }: SavedFile, { nowMs, moved }: World): SourceFacts {
+  const hosts = ["m1", "m2", takenMs < (moved?.atMs ?? 0) ? FORMER_HOST : "m3"];
   const isUnconfirmed = entry?.kind === "periodic" && entry.trust === "doubtful";
   return {
     ...{ database: key, databaseName: DATABASE_NAMES[key], at: HERE, path, schemaVersion: undefined },
@@ -174,6 +184,6 @@ export function sourceFactsOf({ key, path, data, takenMs, entry }: SavedFile, no
     ...{ sizeBytes: FILE_BYTES, contentBytes: FILE_BYTES, sha256: SHA256, takenMs, rows: tablesOf(key, data) },
     ...{ verifiedMs: isUnconfirmed ? undefined : nowMs, problems: [], setId: entry?.manifest?.set.id },
     ...{ cid: entry?.clusterId, index: entry?.index, term: undefined, uncommitted: 0, left: false },
-    addresses: entry && site.members.map(({ name }) => addressOf(name, key)),
+    addresses: entry && hosts.map((name) => addressOf(name, key)),
   };
 }

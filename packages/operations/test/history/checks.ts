@@ -1,20 +1,19 @@
 /** Runs each command on the present state of a site, and compares what it would do with the oracle and with the other commands. */
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../src/plan/plan.ts";
-import { planRecovery, type RecoveryPlan } from "../../src/planners/recover/plan.ts";
-import type { Backups } from "./backups.ts";
+import type { RecoveryPlan } from "../../src/planners/recover/plan.ts";
+import { isAboutData, tryAnswers } from "./answers.ts";
+import type { Backups, SavedFile } from "./backups.ts";
 import { Machine } from "./commands.ts";
-import { type Copy, copiesOf, nameOf, type Outcome, outcomeOf } from "./copies.ts";
-import { forbiddenLosses } from "./oracle.ts";
-import { type Data, site, type World } from "./world.ts";
+import { type Copy, copiesOf, describeCopy as describe, type Outcome, outcomeOf } from "./copies.ts";
+import { forbiddenLosses, missingFrom } from "./oracle.ts";
+import type { Data, World } from "./world.ts";
 
 /** `kind` is the same for similar violations, and `detail` names the files and the writes. */
 export type Violation = { readonly kind: string; readonly detail: string };
 export type Outcomes = Readonly<Record<DatabaseKey, Outcome>>;
 export type Recovery = { readonly plan: RecoveryPlan; readonly outcomes: Outcomes; readonly asks: boolean };
 
-const describe = (copy: Copy | undefined): string =>
-  copy === undefined ? "nothing" : `${nameOf(copy)} [${copy.data.writes.map(({ batch }) => batch.name).join(" ")}]`;
 const isSameData = (a: Data | undefined, b: Data | undefined): boolean =>
   a?.line === b?.line && a?.writes.length === b?.writes.length && a?.writes.at(-1) === b?.writes.at(-1);
 
@@ -35,19 +34,20 @@ export class Checks {
     const recoveries: Recovery[] = [];
     const hasState = Object.keys(machine.history.databases).length > 0;
     for (const each of hasState ? [machine, new Machine(this.#world)] : [machine]) {
-      recoveries.push(await this.recover(each, true));
+      const recovery = await this.recover(each, true);
+      recoveries.push(recovery);
+      await this.#answers(each, recovery.plan);
       await this.#restore(each);
     }
     const [recovery, withoutState] = recoveries as [Recovery, Recovery?];
     if (withoutState !== undefined) this.#compareMachines(recovery, withoutState);
-    if (this.violations.length === 0 && !recovery.asks) this.#doctor(machine, recovery);
+    if (this.violations.length === 0 && !recovery.asks) await this.#doctor(machine, recovery);
     return recoveries;
   }
 
   /** Checks `ovnha recover --yes`, and optionally a keeper that has the same survey. */
   async recover(machine: Machine, withKeeper: boolean): Promise<Recovery> {
-    const survey = await machine.surveyRecovery();
-    const plan = planRecovery(site, survey);
+    const { survey, plan } = await machine.planRecovery();
     const asks = plan.blockers.length + plan.questions.length > 0;
     const outcomes = this.outcomesOf(plan);
     if (plan.blockers.length === 0) this.#judge("recover", machine, plan, (key) => !asks || outcomes[key].isRebuilt);
@@ -67,12 +67,18 @@ export class Checks {
   automatic({ plan, outcomes, asks }: Recovery, expected: Readonly<Record<DatabaseKey, Data | undefined>>): void {
     const questions = [...new Set([...plan.blockers, ...plan.questions].map(({ text }) => text))];
     const wrong = DATABASE_KEYS.find((key) => !isSameData(outcomes[key].kept?.data, expected[key]));
-    if (asks) this.#report("recover asks in a situation that must be automatic", questions.join("\n"));
+    if (asks) this.report("recover asks in a situation that must be automatic", questions.join("\n"));
     else if (wrong !== undefined)
-      this.#report(
-        "recover keeps the wrong data in a situation that must be automatic",
-        describe(outcomes[wrong].kept),
-      );
+      this.report("recover keeps the wrong data in a situation that must be automatic", describe(outcomes[wrong].kept));
+  }
+
+  /** On an ordinary day, `doctor` finds no loss, and each new backup is verified. */
+  async noAlarm(findings: readonly string[], taken: readonly SavedFile[]): Promise<void> {
+    const labels = await Promise.all(this.#backups.served().map(([key, file]) => this.#backups.label(key, file)));
+    const doubts = labels.flatMap(({ doubt, loss }) => doubt ?? (loss && loss.kind !== "shrunk" ? loss.reason : []));
+    const failed = taken.flatMap(({ entry, path }) => (entry?.trust === "verified" ? [] : `${path} is not verified`));
+    const alarms = [...findings, ...doubts, ...failed];
+    if (alarms.length > 0) this.report("an ordinary day raises an alarm", alarms.join("\n"));
   }
 
   outcomesOf(plan: Plan): Outcomes {
@@ -82,6 +88,40 @@ export class Checks {
 
   copies(key: DatabaseKey): Copy[] {
     return copiesOf(this.#world, this.#backups, key);
+  }
+
+  /** Some answer must keep every wanted write, if any file has them all. */
+  async #answers(machine: Machine, { choice, blockers }: RecoveryPlan): Promise<void> {
+    if (choice === undefined) {
+      const question = blockers.find(isAboutData);
+      // If the members have the only data, the operator is asked to look for a backup elsewhere, or to accept them.
+      const copies = this.#visible("nb");
+      const hasAll = (kept: Copy): boolean =>
+        copies.every((copy) => missingFrom({ world: this.#world, key: "nb", kept }, copy).length === 0);
+      const hasRival = !copies.some((copy) => copy.kind === "in use" && hasAll(copy));
+      if (question?.text.startsWith("[nb") && hasRival)
+        this.report("recover asks about the data, but offers no answer", question.text);
+      return;
+    }
+    const results = await tryAnswers(this.#world, this, machine, choice);
+    this.reached.add(`recover offers ${Math.min(results.length, 3)} answers`);
+    if (choice.database !== DATABASE_NAMES.nb || results.some(({ kept }) => kept === undefined)) return;
+    const copies = this.#visible("nb");
+    const isRight = (kept: Copy | undefined): boolean =>
+      forbiddenLosses({ world: this.#world, key: "nb", kept, discardedNorthbound: [] }, copies).length === 0;
+    const right = copies.find(isRight);
+    if (right !== undefined && !results.some(({ kept }) => isRight(kept)))
+      this.report(
+        "no answer keeps the right data",
+        `${describe(right)}, but ${results.map(({ kept }) => describe(kept))}`,
+      );
+  }
+
+  /** ovnha cannot find a dump, or read a host that is down. */
+  #visible(key: DatabaseKey): Copy[] {
+    return this.copies(key).filter(
+      ({ kind, member }) => kind !== "dump" && !(member && this.#world.member(member).isDown),
+    );
   }
 
   /** The operator has chosen the source of a restore, so only the members' files of other clusters count. */
@@ -99,20 +139,10 @@ export class Checks {
     const discardedNorthbound = this.copies("nb")
       .map(({ data }) => data.line)
       .filter((line) => line !== outcomes.nb.kept?.data.line);
-    const warnsOfRestore = plan.warnings.some(({ text }) => /restore of .* was interrupted/.test(text));
-    const isVisible = ({ kind }: Copy): boolean => kind !== "dump" && !(kind === "prepared" && warnsOfRestore);
-    const isNamed = ({ plan: id, path }: Copy): boolean =>
-      id !== undefined && plan.warnings.some(({ remedy }) => remedy?.includes(path));
     for (const key of DATABASE_KEYS) {
       const { kept, removed, isRebuilt } = outcomes[key];
-      // The files that a rebuild has made stay on the members, so it is enough that a warning names one of them.
-      const named = this.copies(key)
-        .filter(isNamed)
-        .map(({ clusterId }) => clusterId);
-      const copies = this.copies(key).filter(
-        (copy) => isVisible(copy) && !(copy.plan && named.includes(copy.clusterId)),
-      );
-      const choice = { world: this.#world, key, kept, copies, discardedNorthbound };
+      const copies = this.#visible(key);
+      const choice = { world: this.#world, key, kept, discardedNorthbound };
       const isRollback = ({ clusterId }: Copy): boolean => command === "restore" && clusterId === kept?.clusterId;
       const losses = forbiddenLosses(choice, settles(key) ? copies : removed.filter((copy) => !isRollback(copy)));
       const loss = losses.find(({ copy }) => copy.kind === "in use") ?? losses[0];
@@ -126,7 +156,7 @@ export class Checks {
             : "another line";
       const action = isRebuilt ? `rebuilds from a file (${kept?.kind})` : "keeps a cluster";
       const state = Object.keys(machine.history.databases).length > 0 ? "With" : "Without";
-      this.#report(
+      this.report(
         `${command} ${action}, and loses a file (${copy.kind}) of ${relation}`,
         `${state} saved state, ${DATABASE_NAMES[key]} continues with ${describe(kept)}. ` +
           `It loses ${batches.map(({ name }) => name).join(" ")} of ${describe(copy)}.`,
@@ -139,7 +169,7 @@ export class Checks {
     const left = DATABASE_KEYS.flatMap((key) => this.copies(key)).filter(({ plan }) => plan !== undefined);
     for (const { remedy = "" } of [...warnings, ...questions])
       if (remedy.includes("--accept still-alive") && left.some(({ path }) => remedy.includes(path)))
-        this.#report("a hint replaces a working cluster with a file that a plan has left", remedy);
+        this.report("a hint replaces a working cluster with a file that a plan has left", remedy);
   }
 
   #compareMachines(withState: Recovery, without: Recovery): void {
@@ -148,7 +178,7 @@ export class Checks {
       const [one, other] = [withState.outcomes[key].kept, without.outcomes[key].kept];
       const hasWrites = [one, other].some((copy) => (copy?.data.writes.length ?? 0) > 0);
       if (hasWrites && !isSameData(one?.data, other?.data))
-        this.#report(
+        this.report(
           "recover chooses differently without saved state",
           `${DATABASE_NAMES[key]} continues with ${describe(one)}, and without saved state with ${describe(other)}.`,
         );
@@ -156,7 +186,7 @@ export class Checks {
   }
 
   /** Neither the catalogue nor the saved state may switch from the data that a correct recovery keeps to a cluster that it discards. */
-  #doctor(machine: Machine, { outcomes }: Recovery): void {
+  async #doctor(machine: Machine, { outcomes }: Recovery): Promise<void> {
     const savedLine = (key: DatabaseKey) =>
       this.#world.lines.get(machine.history.databases[DATABASE_NAMES[key]]?.clusterId ?? "");
     const before = { nb: savedLine("nb"), sb: savedLine("sb") };
@@ -169,17 +199,18 @@ export class Checks {
         .some(({ data, entry }) => data.line === line && entry?.trust === "verified");
       for (const { file } of this.#world.quorums(key).filter(({ file }) => file.data.line !== line)) {
         const detail = `recover replaces a working ${DATABASE_NAMES[key]} cluster with ${describe(kept)}.`;
-        const { answer, evidence } = this.#backups.identify(key, file);
+        const { doubt, identity } = await this.#backups.label(key, file);
+        const answer = doubt === undefined ? "yes" : identity === "unknown" ? "unknown" : "no";
         this.reached.add(`catalogue answers ${answer} for a discarded cluster`);
         if (isBackedUp && answer === "yes")
-          this.#report(`the catalogue confirms a cluster that recover discards (${evidence})`, detail);
+          this.report("the catalogue confirms a cluster that recover discards", detail);
         if (before[key] === line && savedLine(key) === file.data.line)
-          this.#report("doctor saves a cluster that recover discards", detail);
+          this.report("doctor saves a cluster that recover discards", detail);
       }
     }
   }
 
-  #report(kind: string, detail: string): void {
+  report(kind: string, detail: string): void {
     this.violations.push({ kind, detail });
   }
 }

@@ -31,7 +31,11 @@ export interface Outcome {
   readonly removed: readonly Copy[];
 }
 
-export const nameOf = ({ member, path }: Copy): string => (member === undefined ? path : `${member}:${path}`);
+export function describeCopy(copy: Copy | undefined): string {
+  if (copy === undefined) return "nothing";
+  const { member, path, data } = copy;
+  return `${member === undefined ? "" : `${member}:`}${path} [${data.writes.map(({ batch }) => batch.name).join(" ")}]`;
+}
 
 /** Returns all files of a database, the newest log first. */
 export function copiesOf(world: World, backups: Backups, key: DatabaseKey): Copy[] {

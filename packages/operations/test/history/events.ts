@@ -24,6 +24,15 @@ export type Event =
     }
   /** Controllers and chassis store all their rows again in the newest cluster. */
   | { readonly type: "refill"; readonly databases: Databases }
+  /** Tenants delete their oldest rows, unless those are more than a quarter of all. */
+  | { readonly type: "delete" }
+  | { readonly type: "convert schemas" }
+  /** The data directories are copied to new disks. */
+  | { readonly type: "renew lock files" }
+  /** ovnha replaces m3 with a host at a new address. */
+  | { readonly type: "replace member" }
+  | { readonly type: "host down"; readonly member: number }
+  | { readonly type: "hosts up" }
   | { readonly type: "compact"; readonly databases: Databases }
   /** A wipe of one database removes its files. `keepsLockFiles`: only the database files are removed, also if both are. */
   | {
@@ -46,16 +55,22 @@ export type Event =
   | { readonly type: "lose saved state" }
   /** The operator empties the disks, and creates the clusters with `ovsdb-tool`. */
   | { readonly type: "manual restore"; readonly source: SourceName }
+  /** The operator creates the clusters again from a member's files, with `ovsdb-tool`. */
+  | { readonly type: "manual rebuild" }
+  /** `ovsdb-client restore` puts the last dump into the running clusters. Every row gets a new UUID. */
+  | { readonly type: "client restore" }
   /** The operator overrides every refusal of this restore. The commands that the oracle judges get no flag. */
   | { readonly type: "restore"; readonly source: SourceName; readonly until: Progress }
   | { readonly type: "recover"; readonly until: Progress }
+  /** The operator runs `recover`, and gives its first or its last answer. */
+  | { readonly type: "answer"; readonly which: "first" | "last" }
   | { readonly type: "undo" }
   | { readonly type: "put old files back" };
 
 export interface History {
   readonly events: readonly Event[];
-  /** Set if the history ends in a situation that a recovery must resolve without a question. */
-  readonly automatic?: "one surviving disk" | "total wipe" | "interrupted plan";
+  /** Set if the history ends in a situation that a recovery must resolve without a question. Its past must raise no alarm. */
+  readonly automatic?: "no fault" | "refill" | "one surviving disk" | "total wipe" | "interrupted plan";
 }
 
 export const BOTH: Databases = ["nb", "sb"];

@@ -66,8 +66,8 @@ export function revert(world: World, isUndo: boolean): DatabaseKey[] {
     }
     if (isUndo) storeRecord(member, { ...record, stage: "undone", updatedMs: world.nowMs, accidental: undefined });
   }
-  // An undo takes back the whole plan, also for a database whose files it had not moved yet.
-  return isUndo ? record.successions.map(({ database }) => database) : keys;
+  // The operator takes back the whole plan, also for a database whose files it had not moved yet.
+  return record.successions.map(({ database }) => database);
 }
 
 function writeRecord(world: World, plan: Plan, stage: PlanRecord["stage"]): void {
@@ -83,7 +83,7 @@ function writeRecord(world: World, plan: Plan, stage: PlanRecord["stage"]): void
     ...{ version: 1, plan: id, kind, atMs: world.nowMs, updatedMs: world.nowMs, stage, successions, ran },
     ...{ isPaused: false, isFrozen: false, isPartial, supersedes, accidental },
   };
-  for (const member of world.members) storeRecord(member, record);
+  for (const member of world.reachable) storeRecord(member, record);
 }
 
 function storeRecord(member: Member, record: PlanRecord): void {

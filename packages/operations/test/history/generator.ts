@@ -54,7 +54,22 @@ const schedules = inOrder(
   maybe(event("schedule backups", { kind: fc.constant("continuous") }), 20),
 );
 const precautions = inOrder(maybe(backup), maybe(event("dump")), maybe(event("snapshot disks")), maybe(doctor));
-const use = inOrder(maybe(wait, 70), maybe(write, 80), maybe(compact, 25), maybe(backup, 30), maybe(doctor, 25));
+const maintenance = weighted(
+  [3, event("delete")],
+  [1, event("convert schemas")],
+  [1, event("renew lock files")],
+  [1, event("replace member")],
+  [1, inOrder(event("host down", { member: oneOf(1, 3) }), maybe(write), maybe(hours), event("hosts up"))],
+);
+const use = inOrder(
+  maybe(wait, 70),
+  maybe(write, 80),
+  maybe(maintenance, 30),
+  maybe(compact, 25),
+  maybe(backup, 30),
+  maybe(doctor, 25),
+);
+const answer = event("answer", { which: oneOf("first", "last") });
 
 const fault = inOrder(
   maybe(event("set clocks", { offsetMs: oneOf(-365 * DAY_MS, 365 * DAY_MS, -2 * HOUR_MS) }), 8),
@@ -89,11 +104,18 @@ const restore = inOrder(event("restore", { source, until: progress }), afterPlan
 const incident = weighted(
   [3, fault],
   [3, inOrder(fault, finishedRecovery)],
+  [2, inOrder(fault, use, answer)],
+  [
+    1,
+    inOrder(event("host down", { member: oneOf(1, 3) }), use, maybe(fault), maybe(finishedRecovery), event("hosts up")),
+  ],
+  [1, event("manual rebuild")],
+  [1, inOrder(maybe(fault), event("client restore"))],
   [2, inOrder(fault, recover(progress), afterPlan)],
   [4, inOrder(maybe(fault, 30), restore)],
   [2, inOrder(event("manual restore", { source: ownSource }), maybe(write), maybe(compact))],
   [2, reinstallation],
-  [1, inOrder(returningDisks, maybe(finishedRecovery))],
+  [1, inOrder(returningDisks, maybe(weighted([1, finishedRecovery], [1, answer])))],
   [
     1,
     weighted(
@@ -104,7 +126,12 @@ const incident = weighted(
   ],
 );
 const episode = inOrder(incident, repeated(use, 2), maybe(precautions, 20));
-const ending = weighted([5, inOrder(fault, maybe(hours, 30))], [3, returningDisks], [2, fc.constant([])]);
+const ending = weighted(
+  [5, inOrder(fault, maybe(hours, 30))],
+  [3, returningDisks],
+  [1, inOrder(event("host down", { member: oneOf(1, 3) }), maybe(fault, 80))],
+  [2, fc.constant([])],
+);
 
 const anyHistory = inOrder(installation, schedules, precautions, repeated(use, 2), repeated(episode, 3), ending);
 
@@ -120,13 +147,18 @@ export function variationOf({ events }: History): Events {
 }
 const variation = fc.oneof(...Object.values(EXAMPLES).map(variationOf));
 
+/** A machine that has known the former cluster expects an acceptance, as the manual says. */
+const afterNewCluster = weighted([1, event("accept clusters")], [2, event("lose saved state")]);
 /** A past after which nobody can doubt which data is the site's. */
 const plainPast = inOrder(
   installation,
   schedules,
   repeated(
     weighted(
-      [4, use],
+      [6, use],
+      [1, inOrder(event("manual rebuild"), afterNewCluster)],
+      [1, inOrder(event("dump"), event("client restore"))],
+      [1, inOrder(event("dump"), wipe(fc.constant(ALL)), bootstrap, event("client restore"), afterNewCluster, backup)],
       [1, inOrder(wipe(majority), maybe(bootstrap), finishedRecovery)],
       [1, inOrder(backup, use, event("restore", { source: oneOf("last backup"), until: oneOf("the end") }))],
     ),
@@ -138,10 +170,19 @@ const afterWipe = maybe(inOrder(bootstrap, maybe(strayWrite), maybe(hours)), 80)
 
 const oneSurvivingDisk = inOrder(
   installation,
-  repeated(weighted([2, wait], [2, write], [1, compact]), 5),
+  repeated(weighted([2, wait], [2, write], [1, compact], [1, maintenance]), 5),
   weighted([3, inOrder(recentWrite, wipe(majority), afterWipe)], [1, inOrder(weeks, wipe(majority), maybe(bootstrap))]),
 );
-const totalWipe = inOrder(plainPast, recentWrite, backup, maybe(hours), wipe(fc.constant(ALL)), afterWipe);
+const survivorAfterPast = inOrder(plainPast, recentWrite, wipe(majority), afterWipe);
+const lastBackup = inOrder(plainPast, recentWrite, backup, maybe(hours), maybe(event("replace member"), 20));
+const totalWipe = inOrder(lastBackup, wipe(fc.constant(ALL)), afterWipe);
+const refill = inOrder(
+  lastBackup,
+  wipe(fc.constant(ALL)),
+  bootstrap,
+  event("refill", { databases: both }),
+  maybe(write),
+);
 const pastCommitPoint = oneOf<Progress>("the first rename", "the first placed file");
 const interruptedPlan = inOrder(
   plainPast,
@@ -161,6 +202,9 @@ export const histories: Arbitrary<History> = fc.oneof(
   { weight: 12, arbitrary: anyHistory.map((events): History => ({ events })) },
   { weight: 5, arbitrary: variation.map((events): History => ({ events })) },
   automatic("one surviving disk", oneSurvivingDisk),
+  automatic("one surviving disk", survivorAfterPast),
   automatic("total wipe", totalWipe),
+  automatic("refill", refill),
+  automatic("no fault", inOrder(plainPast, use)),
   automatic("interrupted plan", interruptedPlan),
 );

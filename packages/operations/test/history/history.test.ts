@@ -23,10 +23,14 @@ const EVENTS = [
   ...["snapshot disks", "return disks", "set clocks", "backup", "schedule backups", "dump", "doctor"],
   ...["accept clusters", "lose saved state", "manual restore", "undo", "put old files back"],
   ...PROGRESS.flatMap((progress) => [`restore until ${progress}`, `recover until ${progress}`]),
-  ...["one surviving disk", "total wipe", "interrupted plan"],
+  ...["delete", "convert schemas", "renew lock files", "replace member", "host down", "hosts up"],
+  ...["manual rebuild", "client restore", "answer"],
+  ...["no fault", "one surviving disk", "total wipe", "refill", "interrupted plan"],
 ];
 const OUTCOMES = [
-  ...["asks", "has nothing to do", "repairs members"].map((outcome) => `recover ${outcome}`),
+  ...["asks", "has nothing to do", "repairs members", "offers 2 answers", "offers 3 answers"].map(
+    (outcome) => `recover ${outcome}`,
+  ),
   ...["in use", "backup", "prepared"].map((source) => `recover rebuilds from a file (${source})`),
   ...["does not act", "contain", "rebuild", "restore", "rejoin"].map((action) => `keeper ${action}`),
   ...["restore asks", "restore runs", "catalogue answers no for a discarded cluster"],

@@ -20,6 +20,8 @@ const CELLS_PER_ROW = 12;
 const VOLUME = { type: "ext4", sizeBytes: 1e10, isRoot: false };
 const REFUSED = { code: "UNREACHABLE", reason: "NOT_LISTENING", message: "connect ECONNREFUSED" } as const;
 
+const TIMEOUT = { code: "TIMEOUT", message: "no answer" } as const;
+
 const short = (id: string): string => id.slice(0, 4);
 
 export const pathOf = (key: DatabaseKey): string => site.profile.databases[key].file;
@@ -50,6 +52,10 @@ function observeMember(
   const times = { via: member.name, atMs, tookMs: 0 };
   const answer = <T>(value: T) => ({ ok: true, value, ...times }) as const;
   const asked = { remote: `tcp:${member.name}.invalid:6641`, control: "/run/db.ctl" };
+  if (member.isDown) {
+    const silence = { ok: false, error: TIMEOUT, ...times } as const;
+    return { member: member.name, asked, server: silence, status: silence, disk: silence };
+  }
   const common = { member: member.name, asked, disk: answer(diskFacts(world, member, key)) };
   const { file } = member.disk[key];
   if (file === undefined || !member.runs[key]) {
@@ -61,13 +67,14 @@ function observeMember(
   return {
     ...common,
     server: answer({ name: DATABASE_NAMES[key], model: "clustered", hasSchema: true, cid, sid, index, ...state }),
-    status: answer({ type: "status", status: clusterStatus(member, key, file, quorum) }),
+    status: answer({ type: "status", status: clusterStatus(world, member, key, file, quorum) }),
     memory: answer({ cells: CELLS_PER_ROW * (1 + rowsOf(data) + data.derivedRows) }),
     version: answer("ovsdb-server (Open vSwitch) 3.1.0"),
   };
 }
 
-function diskFacts({ clockOffsetMs }: World, { name, disk, runs }: Member, key: DatabaseKey): DiskFacts {
+function diskFacts(world: World, { name, disk, runs }: Member, key: DatabaseKey): DiskFacts {
+  const { clockOffsetMs } = world;
   const { file, identity } = disk[key];
   return {
     process: runs[key] ? "running" : "stopped",
@@ -81,13 +88,22 @@ function diskFacts({ clockOffsetMs }: World, { name, disk, runs }: Member, key: 
         ...{ clusterId: file.clusterId, serverId: file.serverId, address: addressOf(name, key) },
         ...{ term: file.term, lastTerm: file.term, lastIndex: file.index, commitIndex: file.index },
         ...{ lastWriteMs: file.lastWrite.recordedMs, hasJoined: true, hasLeft: false, electionTimerMs: 1_000 },
-        servers: Object.fromEntries(Object.entries(file.servers).map(([id, at]) => [id, addressOf(at, key)])),
+        ...(file.modifiedMs !== undefined && { modifiedMs: file.modifiedMs }),
+        servers: Object.fromEntries(
+          Object.entries(file.servers).map(([id, at]) => [id, world.listedAddress(id, at, key)]),
+        ),
       },
     }),
   };
 }
 
-function clusterStatus(member: Member, key: DatabaseKey, file: ClusterFile, quorum: Quorum | undefined): ClusterStatus {
+function clusterStatus(
+  world: World,
+  member: Member,
+  key: DatabaseKey,
+  file: ClusterFile,
+  quorum: Quorum | undefined,
+): ClusterStatus {
   const { clusterId, serverId, term, index } = file;
   const connected = quorum?.members.map(({ disk }) => disk[key].file!.serverId) ?? [];
   const [leaderId] = connected;
@@ -99,8 +115,11 @@ function clusterStatus(member: Member, key: DatabaseKey, file: ClusterFile, quor
     ...(connected.includes(id) ? [{ direction: "in", nickname: short(id), isConnected: true } as const] : []),
   ]);
   const servers = Object.entries(file.servers).map(([id, name]) => ({
-    ...{ nickname: short(id), short: short(id), address: addressOf(name, key), isSelf: id === serverId },
-    ...(leads && { nextIndex: index + 1, matchIndex: connected.includes(id) ? index : 0 }),
+    ...{ nickname: short(id), short: short(id), address: world.listedAddress(id, name, key), isSelf: id === serverId },
+    ...(leads && {
+      nextIndex: (id === serverId ? (file.election?.index ?? index) : index) + 1,
+      matchIndex: connected.includes(id) ? index : 0,
+    }),
     ...(id !== serverId && { lastMessageMs: connected.includes(id) ? 50 : 600_000 }),
   }));
   return {
@@ -112,6 +131,7 @@ function clusterStatus(member: Member, key: DatabaseKey, file: ClusterFile, quor
     state: quorum ? "cluster member" : "disconnected from the cluster (election timeout)",
     role: leads ? "leader" : quorum ? "follower" : "candidate",
     ...{ term, leader: leader ?? "unknown", vote: leader ?? "self", electionTimer: { ms: 1_000 } },
+    ...(leads && file.election && { electionWon: { agoMs: world.nowMs - file.election.atMs } }),
     ...{ log: { start: 2, end: index + 1 }, uncommitted: 0, unapplied: 0 },
     ...{ adding: [], connections, disconnections: 0, servers, unknownLines: [] },
   };
@@ -125,7 +145,7 @@ export function hostFactsOf(world: World): RestoreFacts {
     id: world.newId().slice(0, 8),
     uuids: Array.from({ length: uuidsFor(site) }, () => world.newId()),
     members: found.members.map((facts) => withDirectory(facts, world.member(facts.name))),
-    records: mergeRecords(world.members.flatMap(({ disk }) => disk.records)),
+    records: mergeRecords(world.reachable.flatMap(({ disk }) => disk.records)),
     northd: { m1: "active", m2: "standby", m3: "standby" },
   };
 }

@@ -1,14 +1,27 @@
 /** Plays a history on the model, and checks ovnha's commands at each recovery and at the end. */
 import { DATABASE_KEYS, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../src/plan/plan.ts";
+import { giveAnswer } from "./answers.ts";
 import { Backups, type SavedFile } from "./backups.ts";
 import { Checks, type Outcomes, type Violation } from "./checks.ts";
 import { Machine } from "./commands.ts";
 import { describeEvent, type Event, type History, type SourceName } from "./events.ts";
 import { execute, hasReached, type Progress, revert } from "./execution.ts";
+import { type Maintenance, maintain } from "./maintenance.ts";
 import { missingFrom } from "./oracle.ts";
 import { mockReads } from "./reads.ts";
-import { type Batch, DAY_MS, type Data, type Disk, EMPTY_DISK, HOUR_MS, rowsOf, START_MS, World } from "./world.ts";
+import {
+  type Batch,
+  DAY_MS,
+  type Data,
+  type Disk,
+  EMPTY_DISK,
+  HOUR_MS,
+  type Quorum,
+  rowsOf,
+  START_MS,
+  World,
+} from "./world.ts";
 
 export interface Result {
   readonly violations: readonly Violation[];
@@ -25,9 +38,13 @@ const EVENT_MS = 60_000;
 /** The last nightly backup of a waiting period is this much before its end. */
 const LAST_NIGHT_MS = 8 * HOUR_MS;
 const FOREIGN_ROWS = 300;
+const NEED_ALL_HOSTS: readonly Event["type"][] = [
+  ...(["install", "uninstall", "manual restore", "manual rebuild", "restore", "undo", "put old files back"] as const),
+  ...(["return disks", "host down"] as const),
+];
 
 export async function play({ events, automatic }: History): Promise<Result> {
-  const player = new Player();
+  const player = new Player(automatic !== undefined);
   using _reads = mockReads(player.world, player.backups);
   const { violations, reached } = player.checks;
   const log: string[] = [];
@@ -53,12 +70,20 @@ class Player {
   /** The data that clients were served last, or that a plan past its commit point is about to serve. */
   readonly #current: Record<DatabaseKey, Data | undefined> = { nb: undefined, sb: undefined };
 
+  readonly #isOrdinary: boolean;
+
+  /** `isOrdinary`: whenever the members serve the site's data, nothing may raise an alarm. */
+  constructor(isOrdinary: boolean) {
+    this.#isOrdinary = isOrdinary;
+  }
+
   /** Returns false if the event is impossible now. */
   async apply(event: Event): Promise<boolean> {
     this.world.nowMs += EVENT_MS;
-    const isPossible = (await this.#change(event)) !== false;
+    const isBlocked = NEED_ALL_HOSTS.includes(event.type) && this.world.reachable.length < this.world.members.length;
+    const isPossible = !isBlocked && (await this.#change(event)) !== false;
     this.world.settle();
-    if (this.#schedules.has("continuous")) this.backups.follow();
+    if (this.#schedules.has("continuous")) await this.backups.follow();
     return isPossible;
   }
 
@@ -66,8 +91,11 @@ class Player {
     this.world.nowMs += EVENT_MS;
     const recoveries = await this.checks.all(this.#machine);
     if (automatic === undefined) return;
+    await this.#examine();
+    await this.#takeBackup();
     this.checks.reached.add(automatic);
-    for (const recovery of recoveries) this.checks.automatic(recovery, this.#current);
+    const served = { nb: this.world.files("nb")[0]?.data, sb: this.world.files("sb")[0]?.data };
+    for (const recovery of recoveries) this.checks.automatic(recovery, automatic === "refill" ? served : this.#current);
   }
 
   #change(event: Event): unknown {
@@ -83,6 +111,15 @@ class Player {
         return this.#write(event);
       case "refill":
         return event.databases.filter((key) => this.#commit(key, "newest", [...world.wanted[key]])).length > 0;
+      case "delete":
+      case "convert schemas":
+      case "renew lock files":
+      case "replace member":
+        return this.#maintain(event.type);
+      case "host down":
+        return Object.assign(world.members[event.member - 1]!, { isDown: true, runs: { nb: false, sb: false } });
+      case "hosts up":
+        return this.#startHosts();
       case "compact":
         return this.#compact(event);
       case "wipe":
@@ -98,20 +135,26 @@ class Player {
       case "set clocks":
         return Object.assign(world, { clockOffsetMs: event.offsetMs });
       case "backup":
-        return this.backups.take();
+        return this.#takeBackup();
       case "schedule backups":
         return this.#schedules.add(event.kind);
       case "dump":
         return this.#dump();
       case "doctor":
-        return this.#machine.examine();
+        return this.#examine();
       case "accept clusters":
-        return this.#machine.acceptClusters() && this.#preferServed(DATABASE_KEYS);
+        return this.#accept();
       case "lose saved state":
         this.#machine = new Machine(world);
         return true;
       case "manual restore":
         return this.#restoreManually(event.source);
+      case "manual rebuild":
+        return this.#rebuildManually();
+      case "client restore":
+        return this.#restoreIntoRunning();
+      case "answer":
+        return this.#answer(event.which);
       case "restore":
         return this.#restore(event);
       case "recover":
@@ -123,14 +166,32 @@ class Player {
   }
 
   /** Only the first and the last night get their backups. Those in between would add time, but no other facts. */
-  #wait(ms: number): void {
+  async #wait(ms: number): Promise<void> {
     const endMs = this.world.nowMs + ms;
     const nights = [...(ms > 2 * DAY_MS ? [this.world.nowMs + DAY_MS] : []), endMs - LAST_NIGHT_MS];
     for (const atMs of this.#schedules.has("nightly") && ms >= DAY_MS ? nights : []) {
       this.world.nowMs = atMs;
-      this.backups.take();
+      await this.#takeBackup();
     }
     this.world.nowMs = endMs;
+  }
+
+  get #isCalm(): boolean {
+    const clusters = this.#wholeClusters();
+    return (
+      this.#isOrdinary && clusters.length > 0 && clusters.every(([key, { file }]) => file.data === this.#current[key])
+    );
+  }
+
+  async #takeBackup(): Promise<boolean> {
+    const taken = await this.backups.take();
+    if (this.#isCalm) await this.checks.noAlarm([], taken);
+    return taken.length > 0;
+  }
+
+  async #examine(): Promise<void> {
+    const findings = this.#machine.examine();
+    if (this.#isCalm) await this.checks.noAlarm(findings, []);
   }
 
   #write({ databases, rows, to = "oldest", entries }: Of<"write">): boolean {
@@ -161,6 +222,66 @@ class Player {
     return true;
   }
 
+  /** Returns the only cluster of each database, if all members are in it. */
+  #wholeClusters(): [DatabaseKey, Quorum][] {
+    const found = DATABASE_KEYS.map((key): [DatabaseKey, Quorum] => [key, this.world.quorums(key)[0]!]);
+    return found.every(([, quorum]) => quorum?.members.length === this.world.members.length) ? found : [];
+  }
+
+  #maintain(type: Maintenance): boolean {
+    const clusters = this.#wholeClusters();
+    if (clusters.length === 0 || !maintain(this.world, type, clusters)) return false;
+    for (const [key, { file }] of clusters)
+      if (this.#current[key]?.line === file.data.line) this.#current[key] = this.world.files(key)[0]?.data;
+    // The snapshots are of a host that no longer exists.
+    if (type === "replace member") for (const disks of this.#snapshots) disks[2] = EMPTY_DISK;
+    return true;
+  }
+
+  #startHosts(): boolean {
+    const down = this.world.members.filter(({ isDown }) => isDown);
+    for (const member of down) {
+      member.isDown = false;
+      for (const key of DATABASE_KEYS) this.world.start(member, key);
+    }
+    return down.length > 0;
+  }
+
+  #accept(): boolean {
+    const clusters = this.#wholeClusters();
+    this.#machine.accept(clusters.map(([, { file }]) => file.clusterId));
+    return this.#preferServed(clusters.map(([key]) => key));
+  }
+
+  #rebuildManually(): boolean {
+    const clusters = this.#wholeClusters();
+    if (clusters.length > 0) this.#wipe({ members: [1, 2, 3], databases: DATABASE_KEYS });
+    for (const [key, { file }] of clusters) this.world.createCluster(this.world.members, key, file.data);
+    return clusters.length > 0;
+  }
+
+  #restoreIntoRunning(): boolean {
+    const { world } = this;
+    const [clusters, dumps] = [this.#wholeClusters(), this.#sources("dump")];
+    if (clusters.length === 0 || dumps.length === 0) return false;
+    for (const [at, [key, quorum]] of clusters.entries()) {
+      const line = { ...world.emptyData().line, isReplacement: quorum.file.data.line.isReplacement };
+      const writes = dumps[at]!.data.writes.map(({ batch }) => ({ batch, at: world.now }));
+      const data = { ...dumps[at]!.data, line, writes };
+      world.commit(key, quorum, { data, index: quorum.file.index + 1, lastWrite: world.now });
+      world.lines.set(quorum.file.clusterId, line);
+    }
+    return this.#preferServed(DATABASE_KEYS);
+  }
+
+  async #answer(which: Of<"answer">["which"]): Promise<boolean> {
+    const { choice } = (await this.checks.recover(this.#machine, false)).plan;
+    if (choice === undefined) return this.checks.violations.length > 0;
+    const answer = choice.answers.at(which === "first" ? 0 : -1)!;
+    const { kept } = await giveAnswer(this.world, this.checks, this.#machine, choice, answer);
+    return (kept !== undefined && this.#preferServed(DATABASE_KEYS)) || this.checks.violations.length > 0;
+  }
+
   #compact({ databases }: Of<"compact">): boolean {
     const quorums = databases.flatMap((key) => this.world.quorums(key).map((quorum) => ({ key, quorum })));
     for (const { key, quorum } of quorums) this.world.commit(key, quorum, { firstEntry: undefined });
@@ -183,7 +304,7 @@ class Player {
   }
 
   #bootstrap(databases: readonly DatabaseKey[]): boolean {
-    const emptyOf = (key: DatabaseKey) => this.world.members.filter(({ disk }) => disk[key].file === undefined);
+    const emptyOf = (key: DatabaseKey) => this.world.reachable.filter(({ disk }) => disk[key].file === undefined);
     const keys = databases.filter((key) => emptyOf(key).length > 0);
     for (const key of keys) this.world.createCluster(emptyOf(key), key);
     return keys.length > 0;
@@ -214,10 +335,10 @@ class Player {
     const files = DATABASE_KEYS.flatMap((key) => {
       if (name === "dump") return this.backups.all(key).findLast(({ entry }) => entry === undefined) ?? [];
       if (name !== "foreign") return this.backups.periodic(key).at(name === "first backup" ? 0 : -1) ?? [];
-      const { line } = this.world.emptyData(key);
+      const { line } = this.world.emptyData();
       const writes = [{ batch: { name: "foreign", rows: FOREIGN_ROWS }, at: this.world.now }];
       const derivedRows = key === "sb" ? FOREIGN_ROWS : 0;
-      return this.backups.dump(key, { line: { ...line, replaced: [] }, writes, derivedRows });
+      return this.backups.dump(key, { line: { ...line, isReplacement: false }, writes, derivedRows });
     });
     return files.length === DATABASE_KEYS.length ? files : [];
   }
@@ -234,8 +355,10 @@ class Player {
     const files = this.#sources(source);
     if (files.length === 0) return false;
     const plan = await this.#machine.planRestore(files);
+    const hasFiles = DATABASE_KEYS.some((key) => this.world.files(key).length > 0);
     this.#execute(plan, this.checks.outcomesOf(plan), until);
-    if (hasReached(until, "the first rename")) for (const { key, data } of files) this.world.prefer(key, data);
+    if (hasReached(until, hasFiles ? "the first rename" : "the first placed file"))
+      for (const { key, data } of files) this.world.prefer(key, data);
     return true;
   }
 
@@ -267,11 +390,8 @@ class Player {
   /** The operator has decided for what the members have now. If they have several clusters, all of them count. */
   #preferServed(keys: readonly DatabaseKey[]): boolean {
     for (const key of keys) {
-      const batches = this.world.files(key).flatMap(({ data }) => data.writes.map(({ batch }) => batch));
-      this.world.wanted[key] = new Set(batches);
+      this.world.prefer(key, ...this.world.files(key).map(({ data }) => data));
       this.#current[key] = this.world.files(key)[0]?.data;
-      for (const { data } of this.world.files(key))
-        this.world.preferred.push({ line: data.line, atMs: this.world.nowMs });
     }
     return keys.length > 0;
   }

@@ -2,19 +2,20 @@
 import { parseSite } from "@ovnha/cluster/internal";
 import type { IdentityRecords } from "@ovnha/cluster/core";
 import { DATABASE_KEYS, type DatabaseKey, type Site } from "@ovnha/cluster/internal/core";
+import type { readAcceptance } from "../../../backup/src/store/edge/cluster-notes.ts";
 import type { PlanRecord } from "../../src/plan/record.ts";
 import type { AsideFile } from "../../src/survey/facts.ts";
 
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;
-export const WEEK_MS = 7 * DAY_MS;
 export const START_MS = Date.UTC(2025, 0, 1);
+export const FORMER_HOST = "old3";
 export const BACKUP_DIRECTORY = "/nonexistent/backups";
 
 export const addressOf = (name: string, key: DatabaseKey): string =>
   `tcp:${name}.invalid:${key === "nb" ? 6643 : 6644}`;
 
-export const SITE_FILE = JSON.stringify({
+const SITE_FILE = JSON.stringify({
   profile: "debian",
   backups: BACKUP_DIRECTORY,
   keeper: { may: ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild", "restore"] },
@@ -35,11 +36,16 @@ export type Moment = { readonly trueMs: number; readonly recordedMs: number };
 export type Batch = { readonly name: string; readonly rows: number };
 export type Write = { readonly batch: Batch; readonly at: Moment };
 
-/** All copies with the same global row. `replaced` has the lines that were on the members in the week before it began. */
-export type Line = { readonly globalRow: string; readonly began: Moment; readonly replaced: readonly Line[] };
+/** All copies with the same global row. `isReplacement`: it began empty, on members that had other data before. */
+export type Line = { readonly globalRow: string; readonly began: Moment; readonly isReplacement: boolean };
 
 /** The content of a database. `derivedRows` are those that ovn-northd has computed. */
-export type Data = { readonly line: Line; readonly writes: readonly Write[]; readonly derivedRows: number };
+export type Data = {
+  readonly line: Line;
+  readonly writes: readonly Write[];
+  readonly derivedRows: number;
+  readonly isConverted?: boolean;
+};
 
 export interface ClusterFile {
   readonly clusterId: string;
@@ -50,6 +56,14 @@ export interface ClusterFile {
   readonly index: number;
   readonly data: Data;
   readonly lastWrite: Moment;
+  /** The IDs of its transactions. */
+  readonly transactions?: readonly string[];
+  /** The log index of the last compaction, before which a server has no history. */
+  readonly snapshotIndex?: number;
+  /** When the term's leader was elected, by the true clock, and where its log ended then. */
+  readonly election?: { readonly atMs: number; readonly index: number };
+  /** When the file was last changed, by its host's clock. */
+  readonly modifiedMs?: number;
   /** When the cluster was created. */
   readonly created: Moment;
   /** What the start of the log shows. A compaction removes that, and the files that ovnha creates never have it. */
@@ -70,7 +84,8 @@ export interface Stored {
 export type Disk = Readonly<Record<DatabaseKey, Stored>> & { readonly records: readonly PlanRecord[] };
 export const EMPTY_DISK: Disk = { nb: { aside: [] }, sb: { aside: [] }, records: [] };
 
-export type Member = { readonly name: string; disk: Disk; readonly runs: Record<DatabaseKey, boolean> };
+/** A host that `isDown` runs no server, and does not answer. */
+export type Member = { readonly name: string; disk: Disk; runs: Record<DatabaseKey, boolean>; isDown: boolean };
 
 /** A cluster with a quorum. All its running members have the log of `file`, and the first one leads. */
 export type Quorum = { readonly file: ClusterFile; readonly members: readonly Member[] };
@@ -86,14 +101,18 @@ export class World {
     name,
     disk: EMPTY_DISK,
     runs: { nb: false, sb: false },
+    isDown: false,
   }));
   /** The batches that nobody has decided to do without. */
-  readonly wanted: Record<DatabaseKey, Set<Batch>> = { nb: new Set(), sb: new Set() };
-  /** Every time that an operator has chosen to continue with some data. */
-  readonly preferred: { readonly line: Line; readonly atMs: number }[] = [];
+  wanted: Record<DatabaseKey, Set<Batch>> = { nb: new Set(), sb: new Set() };
   /** The line of every cluster that has existed. */
-  readonly lines = new Map<string, Line>();
-  readonly #lastPresentMs: Record<DatabaseKey, Map<Line, number>> = { nb: new Map(), sb: new Map() };
+  lines = new Map<string, Line>();
+  /** The last acceptance that is noted in the backup directory. */
+  acceptances: Partial<Record<DatabaseKey, Awaited<ReturnType<typeof readAcceptance>>>> = {};
+  /** When m3 last moved to a new address, and the first ID that was created afterwards. */
+  moved: { readonly atMs: number; readonly firstId: string } | undefined;
+  /** For each batch that an operator has given up and then wanted again: the time of that change of mind. */
+  #regretted: Record<DatabaseKey, Map<Batch, number>> = { nb: new Map(), sb: new Map() };
   #leaders = new Set<string>();
   #ids = 0;
 
@@ -104,6 +123,10 @@ export class World {
   /** Returns a new UUID. Its first four digits are unique too, because `cluster/status` prints no more. */
   newId(): string {
     return `${(0x1000 + this.#ids++).toString(16)}0000-0000-4000-8000-000000000000`;
+  }
+
+  get reachable(): Member[] {
+    return this.members.filter(({ isDown }) => !isDown);
   }
 
   member(name: string): Member {
@@ -121,20 +144,24 @@ export class World {
   /** Starts a server if it has a file. */
   start(member: Member, key: DatabaseKey): void {
     const { file, firstUsedMs = this.now.recordedMs } = member.disk[key];
-    member.runs[key] = file !== undefined;
-    if (file !== undefined) this.store(member, key, { firstUsedMs });
+    member.runs[key] = file !== undefined && !member.isDown;
+    if (member.runs[key]) this.store(member, key, { firstUsedMs });
+  }
+
+  /** Returns the address under which a Raft configuration lists a server. */
+  listedAddress(serverId: string, name: string, key: DatabaseKey): string {
+    return addressOf(name === "m3" && serverId < (this.moved?.firstId ?? "") ? FORMER_HOST : name, key);
   }
 
   /** Returns the content of a database that has just been initialized. */
-  emptyData(key: DatabaseKey): Data {
-    const recent = [...this.#lastPresentMs[key]].filter(([, ms]) => this.nowMs - ms <= WEEK_MS);
-    const replaced = [...new Set(recent.flatMap(([line]) => [line, ...line.replaced]))];
-    return { line: { globalRow: this.newId(), began: this.now, replaced }, writes: [], derivedRows: 0 };
+  emptyData(): Data {
+    const line = { globalRow: this.newId(), began: this.now, isReplacement: this.lines.size >= DATABASE_KEYS.length };
+    return { line, writes: [], derivedRows: 0 };
   }
 
   /** Creates and starts a cluster as `ovsdb-tool create-cluster` and `join-cluster` do. Without data, it begins empty. */
   createCluster(members: readonly Member[], key: DatabaseKey, restored?: Data): void {
-    const [clusterId, data] = [this.newId(), restored ?? this.emptyData(key)];
+    const [clusterId, data] = [this.newId(), restored ?? this.emptyData()];
     const servers = Object.fromEntries(members.map(({ name }) => [this.newId(), name]));
     const log = {
       clusterId,
@@ -168,8 +195,20 @@ export class World {
 
   /** Replicates a change of the log to all members of a quorum. */
   commit(key: DatabaseKey, { file, members }: Quorum, change: Partial<ClusterFile>): void {
+    const { transactions: earlier = [] } = file;
+    const transactions = change.data === undefined ? earlier : [...earlier, this.newId()];
+    const snapshotIndex = "firstEntry" in change ? file.index : (file.snapshotIndex ?? 0);
     for (const member of members)
-      this.store(member, key, { file: { ...file, ...change, serverId: member.disk[key].file!.serverId } });
+      this.store(member, key, {
+        file: {
+          ...file,
+          ...change,
+          transactions,
+          snapshotIndex,
+          modifiedMs: this.now.recordedMs,
+          serverId: member.disk[key].file!.serverId,
+        },
+      });
   }
 
   /** Lets the servers elect leaders and catch up. */
@@ -180,26 +219,43 @@ export class World {
         const { term, index } = quorum.file;
         const { serverId } = quorum.members[0]!.disk[key].file!;
         const isElected = !this.#leaders.has(`${serverId} ${term}`);
-        this.commit(key, quorum, isElected ? { term: term + 1, index: index + 1 } : {});
+        this.commit(
+          key,
+          quorum,
+          isElected ? { term: term + 1, index: index + 1, election: { atMs: this.nowMs, index } } : {},
+        );
         leaders.add(`${serverId} ${term + Number(isElected)}`);
       }
-      const present = [...this.files(key), ...this.members.flatMap(({ disk }) => filesBeingPlaced(disk, key))];
-      for (const { data } of present) this.#lastPresentMs[key].set(data.line, this.nowMs);
     }
     this.#leaders = leaders;
   }
 
   /** Records that an operator wants to continue with this data, and can do without all other writes. */
-  prefer(key: DatabaseKey, data: Data | undefined): void {
-    if (data !== undefined) this.preferred.push({ line: data.line, atMs: this.nowMs });
-    this.wanted[key] = new Set(data?.writes.map(({ batch }) => batch));
+  prefer(key: DatabaseKey, ...all: readonly (Data | undefined)[]): void {
+    const batches = new Set(all.flatMap((data) => data?.writes ?? []).map(({ batch }) => batch));
+    for (const batch of batches.difference(this.wanted[key])) this.#regretted[key].set(batch, this.nowMs);
+    this.wanted[key] = batches;
   }
-}
 
-/** Returns the prepared files of plans that have begun to move files. */
-function filesBeingPlaced(disk: Disk, key: DatabaseKey): ClusterFile[] {
-  const moving = disk.records.filter(({ stage }) => stage === "moved" || stage === "placed").map(({ plan }) => plan);
-  return disk[key].aside
-    .filter(({ plan, state }) => state === "ready" && moving.includes(plan))
-    .map(({ file }) => file);
+  /** A file from before an operator gave a write up cannot show that the operator has changed their mind since. */
+  isWanted(key: DatabaseKey, batch: Batch, servedMs: number): boolean {
+    return this.wanted[key].has(batch) && servedMs >= (this.#regretted[key].get(batch) ?? 0);
+  }
+
+  /** Returns the site to its present state when the result is disposed of. */
+  fork(): Disposable {
+    const { nowMs, wanted, lines, acceptances } = this;
+    const [leaders, regretted] = [this.#leaders, this.#regretted];
+    const members = this.members.map(({ disk, runs }) => ({ disk, runs: { ...runs } }));
+    this.wanted = { ...wanted };
+    this.lines = new Map(lines);
+    this.#regretted = { nb: new Map(regretted.nb), sb: new Map(regretted.sb) };
+    return {
+      [Symbol.dispose]: () => {
+        Object.assign(this, { nowMs, wanted, lines, acceptances });
+        [this.#leaders, this.#regretted] = [leaders, regretted];
+        for (const [at, member] of this.members.entries()) Object.assign(member, members[at]);
+      },
+    };
+  }
 }

@@ -1,10 +1,9 @@
 /** A restore is finished by a recovery only after its first rename. */
 import { describe, expect, test } from "vitest";
 import type { PlanRecord } from "../../src/plan/record.ts";
-import type { MemberFacts } from "../../src/survey/facts.ts";
 import { CLUSTER, OTHER, type State } from "../rehearse/states.ts";
 import { withLastWrites } from "./last-writes.ts";
-import { actionsIn, aside, both, DAY_MS, NEXT, plan, record, surveyOf } from "./surveys.ts";
+import { actionsIn, aside, both, DAY_MS, NEXT, plan, record, surveyOf, withOldFile } from "./surveys.ts";
 
 const restore = (stage: PlanRecord["stage"], from = CLUSTER): PlanRecord => {
   const successions = (["nb", "sb"] as const).map((database) => ({
@@ -18,27 +17,30 @@ const restore = (stage: PlanRecord["stage"], from = CLUSTER): PlanRecord => {
 };
 const prepared = aside("ready", { cid: NEXT, index: 9e12, takenMs: -30 * DAY_MS });
 
-function withOldFile(facts: MemberFacts): MemberFacts {
-  if (!facts.reachable || facts.name !== "m1" || facts.databases.nb === undefined) return facts;
-  const old = { plan: "0000aaaa", state: "old", path: "/db/old", sizeBytes: 1, modifiedMs: 0 } as const;
-  return { ...facts, databases: { ...facts.databases, nb: { ...facts.databases.nb, aside: [old] } } };
-}
-
 /** Returns where Northbound is rebuilt from, if only m3 has a file in place. */
 function sourceAfter(stage: PlanRecord["stage"], lastWriteMs: number, member?: typeof withOldFile) {
-  const more = { hosts: { records: [restore(stage)] }, setAside: prepared, ...(member && { member }) };
-  const survey = surveyOf((state: State) => state.with("wiped", 1, 2), more);
-  const actions = actionsIn(plan(withLastWrites(survey, { [CLUSTER]: lastWriteMs })));
-  return actions.find((action) => action.kind === "fetch")?.at;
+  const facts = {
+    totalRows: 9,
+    bornMs: -90 * DAY_MS,
+    began: "empty",
+    lastWriteMs,
+    written: [],
+    globalRow: "own",
+  } as const;
+  const more = { hosts: { records: [restore(stage)] }, setAside: prepared, clusters: both({ [CLUSTER]: facts }) };
+  const survey = surveyOf((state: State) => state.with("wiped", 1, 2), { ...more, ...(member && { member }) });
+  const planned = plan(withLastWrites(survey, { [CLUSTER]: lastWriteMs }));
+  return planned.choice ? "a question" : actionsIn(planned).find((action) => action.kind === "fetch")?.at;
 }
 
 describe("with an interrupted restore", () => {
-  test.each(["prepared", "stopped", "moved"] as const)(
-    "at the stage %s and no rename, the survivor counts",
-    (stage) => {
-      expect(sourceAfter(stage, -22 * DAY_MS)).toBe("m3");
-    },
-  );
+  test.each(["prepared", "stopped"] as const)("at the stage %s, the survivor counts", (stage) => {
+    expect(sourceAfter(stage, -22 * DAY_MS)).toBe("m3");
+  });
+
+  test("if only a lost disk could show the first rename, the operator chooses", () => {
+    expect(sourceAfter("moved", -22 * DAY_MS)).toBe("a question");
+  });
 
   test("after the first rename, the restore is finished, however long ago that was", () => {
     expect(sourceAfter("moved", -22 * DAY_MS, withOldFile)).toBe("m1");
@@ -48,10 +50,7 @@ describe("with an interrupted restore", () => {
     expect(sourceAfter("moved", -DAY_MS, withOldFile)).toBe("m3");
   });
 
-  test.each([
-    [0, "blockers"],
-    [5, "warnings"],
-  ] as const)("a site with %d rows is left alone, and the plan's %s name the restore", (rows, field) => {
+  test.each([0, 5])("a site with %d rows that may have lost the restore's data is left to the operator", (rows) => {
     const more = {
       hosts: { records: [restore("prepared", OTHER)] },
       setAside: prepared,
@@ -59,6 +58,6 @@ describe("with an interrupted restore", () => {
     };
     const planned = plan(surveyOf((state: State) => state.cluster(OTHER, [1, 2, 3], 30), more));
     expect(planned.steps).toEqual([]);
-    expect(planned[field].map(({ text }) => text).join()).toContain("/backups/dump");
+    expect(planned.choice?.answers.map(({ keep }) => keep[0])).toEqual(expect.arrayContaining([NEXT.slice(0, 8)]));
   });
 });

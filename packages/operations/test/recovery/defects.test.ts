@@ -230,8 +230,10 @@ describe("a rebuild", () => {
   it("takes a backup only if it is of this cluster and newer than every file", () => {
     const backups = [{ ...SOURCE, cid: CLUSTER, index: 1 }];
     const none = new State().with("wiped", 1, 2, 3);
-    const later = { ...SOURCE, cid: "later", takenMs: SOURCE.takenMs + 1 };
-    expect(codes(plan(none, {}, { history, backups: [...backups, later] }))).toEqual(["AMBIGUOUS"]);
+    const takenMs = SOURCE.takenMs + 1;
+    const later = { clusterId: "later", globalRow: "later", path: "/later.db", firstMs: takenMs, lastMs: takenMs };
+    const clusterBackups = { nb: [{ ...later, clientRows: 900, totalRows: 900 }] };
+    expect(codes(plan(none, {}, { history, backups, clusterBackups }))).toEqual(["NEWER_FILE"]);
     expect(plan(none, {}, { history, backups: [{ ...SOURCE, cid: "earlier" }] })).toMatchObject({
       steps: [],
       blockers: [{ remedy: expect.stringContaining(`ovnha restore ${SOURCE.path}`) }],

@@ -18,6 +18,7 @@ import {
   spares,
   aside,
   record,
+  withOldFile,
 } from "./surveys.ts";
 
 describe("after an interrupted rebuild", () => {
@@ -49,7 +50,8 @@ describe("after an interrupted rebuild", () => {
 
   it("a restore is finished with its own files, and not with the newer ones that it was to replace", () => {
     const setAside = [...aside("ready", { cid: NEXT, index: 9e12, term: 1 }), ...aside("old", { index: 6e9, term: 7 })];
-    const planned = plan(surveyOf(wiped, { setAside, hosts: { records: [record("moved", { kind: "restore" })] } }));
+    const hosts = { records: [record("moved", { kind: "restore" })] };
+    const planned = plan(surveyOf(wiped, { setAside, hosts, member: withOldFile }));
     expect(sourceOf(planned)).toContain("/ready/");
     expect(planned.losses[0]).toMatch(/0000aaaa.*`ovnha recover --undo`/);
   });
@@ -155,7 +157,7 @@ describe("after a colleague's rebuild", () => {
     }));
     const { questions } = plan(surveyOf(back, { ...more, hosts: { records: [record("done", { successions })] } }));
     expect(questions.map(({ code }) => code)).toEqual(["SECOND_CLUSTER"]);
-    expect(questions[0]?.remedy).toContain("ovnha restore FILE");
+    expect(questions[0]?.remedy).toContain(`ovnha recover --keep ${CLUSTER.slice(0, 8)}`);
   });
 
   it("two members that were away join, unless a later leader has written other entries than the source has", () => {
@@ -172,7 +174,7 @@ describe("after a colleague's rebuild", () => {
     expect(after(undefined).steps).toEqual([]);
     expect([after(0).steps, after(0).questions[0]?.remedy]).toEqual([
       [],
-      expect.stringMatching(/^to keep the current/),
+      expect.stringMatching(/^to keep cluster \w+, in service on m1/),
     ]);
   });
 

@@ -134,7 +134,7 @@ describe("rejected pods", () => {
 
   test("are the only blocker of recover, restore and replace", () => {
     const facts = surveyOf((state) => state.with("bootstrap", 3));
-    expect(planRecovery(fixed, facts).questions[0]?.flags).toContain("--accept");
+    expect(planRecovery(fixed, facts).choice?.answers).toHaveLength(2);
     for (const plan of [planRecovery(rejecting, facts), restore(rejecting, facts), replace(rejecting, facts)]) {
       expect(plan.blockers).toEqual(only);
       expect(plan.steps).toEqual([]);

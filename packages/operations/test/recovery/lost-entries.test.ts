@@ -1,4 +1,5 @@
 /** After a majority was rolled back to older files, the advice must lead to the writes that were lost. */
+import { basename } from "node:path";
 import { assess, type Finding, type History } from "@ovnha/cluster/core";
 import { describe, expect, test } from "vitest";
 import { refusedStep } from "../../src/examine/next-step.ts";
@@ -53,27 +54,24 @@ describe("recover", () => {
   test("names the continuous file with the lost writes, and no plain restore", async () => {
     const { backups, before } = aroundRollback();
     const [remedy] = await remedies(backups, (state) => state, seen(LAST + 3, 6, { cutTo: LAST }));
-    expect(remedy?.match(/ovnha restore[^`]*/g)).toEqual([`ovnha restore ${before} --accept still-alive`]);
+    expect(remedy).toContain(`--keep ${basename(before)}`);
+    expect(remedy).not.toContain("ovnha restore");
   });
 
-  test("names it without saved state, if a member's file shows the loss", async () => {
-    const { backups, before } = aroundRollback();
-    expect(await remedies(backups, rolledBack, undefined, AHEAD)).toEqual([
-      expect.stringContaining(`ovnha restore ${before} --accept still-alive`),
-    ]);
-  });
-
-  test("prefers an intact member's file to a backup that has only some of the entries", async () => {
-    const { backups } = aroundRollback(LOST - 1);
-    expect(await remedies(backups, rolledBack, undefined, AHEAD)).toEqual([
-      expect.stringContaining("ovnha restore FILE --accept still-alive"),
-    ]);
-  });
+  test.each([LOST, LOST - 1])(
+    "offers the intact file of a member that shows the loss (backup up to %i)",
+    async (end) => {
+      const { backups } = aroundRollback(end);
+      expect([...new Set(await remedies(backups, rolledBack, undefined, AHEAD))]).toEqual([
+        expect.stringContaining("ovnha recover --keep nb:m3"),
+      ]);
+    },
+  );
 
   test("recommends a corrupt member's file only if no backup has any of the entries, and with the flag that it needs", async () => {
     const corrupt = { ...AHEAD, damage: "record 34 overwrites index 7" };
     const { backups, before } = aroundRollback(LOST - 1);
-    expect((await remedies(backups, rolledBack, undefined, corrupt)).join()).toContain(`ovnha restore ${before}`);
+    expect((await remedies(backups, rolledBack, undefined, corrupt)).join()).toContain(`--keep ${basename(before)}`);
     expect((await remedies(backupDirectory(), rolledBack, undefined, corrupt)).join()).toContain(
       "ovnha restore FILE --accept source-damaged --accept still-alive",
     );

@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import type { RecoveryOptions } from "../../src/planners/recover/plan.ts";
-import type { ClusterBackups, ClusterFacts } from "../../src/survey/survey.ts";
+import type { ClusterBackups, ClusterFacts, Survey } from "../../src/survey/survey.ts";
 import { CLUSTER, idOf, OTHER, type State } from "../rehearse/states.ts";
 import { withLastWrites } from "./last-writes.ts";
 import { both, DAY_MS, plan, surveyOf } from "./surveys.ts";
@@ -34,7 +34,7 @@ const original: ClusterFacts = {
 
 describe("a second cluster with a quorum", () => {
   const split = surveyOf((state: State) => state.cluster(OTHER, [1, 2], 30));
-  function planFor(rows: number, facts: Partial<ClusterFacts>, options?: RecoveryOptions) {
+  function planFor(rows: number, facts: Partial<ClusterFacts>, options?: RecoveryOptions & Pick<Survey, "uniqueRows">) {
     const other = { ...original, totalRows: rows, bornMs: 0, lastWriteMs: 0, globalRow: "other", ...facts };
     const counted = {
       rows: both({ [CLUSTER]: 900, [OTHER]: rows }),
@@ -58,12 +58,12 @@ describe("a second cluster with a quorum", () => {
           globalRow: origin === "manual restore" ? "original" : "other",
           bornMs: -usedHours * HOUR_MS,
         } as const;
-        const { steps, blockers } = planFor(rows, facts);
+        const { steps, choice } = planFor(rows, facts);
         // After a compaction, only the lock file has a date, and the cluster may be as old as the original's last write.
         const isDispensable = origin === "wipe" && !isCompacted && rows <= 300 && usedHours < 24;
         expect(steps.length > 0).toBe(isDispensable);
         if (isDispensable) return;
-        expect(blockers).toContainEqual(expect.objectContaining({ flags: ["--accept", "second-cluster"] }));
+        expect(choice?.answers).toHaveLength(2);
         expect(planFor(rows, facts, { accept: ["SECOND_CLUSTER"] }).rebuilt).toHaveLength(2);
       }),
     );
@@ -74,9 +74,18 @@ describe("a second cluster with a quorum", () => {
     expect(planFor(5, { bornMs: lastWriteMs, lastWriteMs }).rebuilt).toHaveLength(2);
   });
 
-  test("has the same number of rows in the table and in the question", () => {
-    const { comparison, questions } = planFor(9, { totalRows: 1_572, began: "with rows" });
-    expect([comparison?.join(), questions[0]?.text]).toEqual(Array(2).fill(expect.stringContaining(" 1572 ")));
+  test("is discarded at any size if it is recent, and the original has all its named rows", () => {
+    const compared = (count: number) => ({ uniqueRows: { [OTHER]: { [CLUSTER]: { count, examples: [] } } } });
+    expect(planFor(800, { began: "empty" }, compared(0)).rebuilt).toHaveLength(2);
+    expect(planFor(800, { began: "empty" }, compared(1)).steps).toEqual([]);
+    expect(planFor(800, { began: "empty", bornMs: -2 * DAY_MS }, compared(0)).steps).toEqual([]);
+  });
+
+  test("is kept if the original's last write has no time", () => {
+    const other = { ...original, totalRows: 500, bornMs: -5 * DAY_MS, lastWriteMs: 0 };
+    const clusters = both({ [CLUSTER]: { ...original, lastWriteMs: undefined }, [OTHER]: other });
+    const counted = { rows: both({ [CLUSTER]: 900, [OTHER]: 500 }), clusters };
+    expect(plan(withLastWrites({ ...split, ...counted }, { [OTHER]: 0 })).steps).toEqual([]);
   });
 
   test("is discarded at any age if no client has written to it", () => {
@@ -101,17 +110,18 @@ describe("a backup of a cluster that no member has", () => {
   test.each([
     ["has the site's data from after a rebuild", { globalRow: "original", ...few }],
     ["was refilled", {}],
+    ["is of an earlier installation, which no operator has given up", { firstMs: -40 * DAY_MS, lastMs: -20 * DAY_MS }],
     ["may have been in use for days before its only backup", few],
     ["was in use for days", { ...few, firstMs: -3 * DAY_MS }],
   ])("stops a rebuild from an older file if it %s", (_what, backups) => {
     const { steps, blockers } = planFor(backups);
     expect(steps).toEqual([]);
-    expect(blockers[0]).toMatchObject({ code: "NEWER_FILE", remedy: expect.stringContaining("/backups/later.db") });
+    expect(blockers[0]).toMatchObject({ code: "NEWER_FILE", remedy: expect.stringContaining("the backup later.db") });
     expect(planFor(backups, { accept: ["NEWER_FILE"] }).rebuilt).toHaveLength(2);
   });
 
   test.each([
-    ["is older than the file", { firstMs: -40 * DAY_MS, lastMs: -20 * DAY_MS }],
+    ["is older than the file, and on its line", { globalRow: "original", firstMs: -40 * DAY_MS, lastMs: -20 * DAY_MS }],
     ["has no rows of clients", { clientRows: 0, firstMs: -3 * DAY_MS }],
     ["is the small result of a wipe", { ...few, ...soonAfter }],
     [

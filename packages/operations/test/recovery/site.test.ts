@@ -54,7 +54,7 @@ describe("a cluster that was born from wiped disks", () => {
     const planned = plan(surveyOf((state) => state.cluster(OTHER, [1, 2]), more));
     expect(planned.steps).toEqual([]);
     expect(planned.questions.map(({ text }) => text.slice(0, 4))).toEqual(["[nb]", "[sb]"]);
-    expect(planned.questions[0]?.flags).toEqual(["--accept", "second-cluster"]);
+    expect(planned.choice?.answers.map(({ keep }) => keep[0])).toEqual([CLUSTER, OTHER].map((id) => id.slice(0, 8)));
   });
 
   it("has the same number of rows in the table, the question and the losses", () => {

@@ -108,3 +108,10 @@ export function record(stage: PlanRecord["stage"], more: Partial<PlanRecord> = {
     ...more,
   };
 }
+
+/** Adds the file that the first rename of the plan has moved away on m1. */
+export function withOldFile(facts: MemberFacts): MemberFacts {
+  if (!facts.reachable || facts.name !== "m1" || facts.databases.nb === undefined) return facts;
+  const old = { plan: "0000aaaa", state: "old", path: "/db/old", sizeBytes: 1, modifiedMs: 0 } as const;
+  return { ...facts, databases: { ...facts.databases, nb: { ...facts.databases.nb, aside: [old] } } };
+}

@@ -85,16 +85,11 @@ describe("an interconnection database", () => {
   });
 });
 
-test("a refilled cluster is compared with the backup, and can be kept", () => {
-  const uniqueRows = {
-    backup: "/backup/nb.db",
-    inCluster: { count: 79, examples: ["Logical_Switch_Port new"] },
-    inBackup: { count: 1, examples: ["Logical_Switch handmade"] },
-  };
-  const facts = { ...rivals(978), history: remembers(CLUSTER), uniqueRows };
-  const [question] = plan(surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), facts)).blockers;
-  expect(question?.text).toMatch(/79 \(Logical_Switch_Port new, …\).* 1 \(Logical_Switch handmade\)/);
-  expect(question?.remedy).toMatch(/refilled.*ovnha accept.*undelete .*--from \/backup\/nb.db.*ovnha restore/);
+test("a refilled cluster whose original has no backup here can be kept, or replaced with a backup from elsewhere", () => {
+  const facts = { ...rivals(978), history: remembers(CLUSTER) };
+  const { blockers, choice } = plan(surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), facts));
+  expect(choice).toBeUndefined();
+  expect(blockers[0]?.remedy).toMatch(/refill.*ovnha accept.*ovnha restore BACKUP/);
 });
 
 test("a working cluster that could not be compared with the bucket has a warning", () => {

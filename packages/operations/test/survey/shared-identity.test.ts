@@ -103,8 +103,8 @@ describe("recover", () => {
 
   test("offers no flag that discards a manually restored cluster in favour of files from before a rebuild", () => {
     const evidence = { history: remembers(NEXT), setAside: aside("old", {}), hosts: { records: [record("done")] } };
-    const { blockers } = plan(surveyOf(replaced, { ...rivals(900, { began: "with rows" }), ...evidence }));
-    expect(blockers[0]?.remedy).toContain("ovnha accept");
+    const { blockers, choice } = plan(surveyOf(replaced, { ...rivals(900, { began: "with rows" }), ...evidence }));
+    expect(choice?.answers[0]?.place).toContain("in service on m1, m2, m3");
     expect(blockers.flatMap(({ flags = [] }) => flags)).toEqual([]);
   });
 });

@@ -68,8 +68,8 @@ async function identify(
     bucketMs: BUCKET_MS,
     hasNamedRowsOf: (path) => hasNamedRowsOf(path, servers, running, signal),
   });
-  if (identity.evidence !== "first") return labelFor(cluster.cid, identity);
-  // With no backup to compare with, only another member can show that this cluster was bootstrapped on wiped disks.
+  if (identity.evidence !== "first" && identity.evidence !== "same-rows") return labelFor(cluster.cid, identity);
+  // The backups do not show that this cluster was bootstrapped on wiped disks, but another member's file may.
   const ids = otherClusterIds.length > 0 ? otherClusterIds : await clustersInFiles(site, database, signal);
   const isContested = ids.some((id) => id !== cluster.cid);
   return labelFor(cluster.cid, isContested ? { answer: "unknown", evidence: "contested" } : identity);

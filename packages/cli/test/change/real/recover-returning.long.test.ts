@@ -66,9 +66,7 @@ describe.skipIf(realOvs() === "skip")("members that were left out of a rebuild",
       remedy: expect.not.stringMatching(/\bresume\b/),
     });
     const said = await expectRun(lab, "recover --yes", 1);
-    expect(said).toMatch(
-      /→ to keep the current cluster, add --accept second-cluster.* lose all writes since the rebuild/,
-    );
+    expect(said).toMatch(/A Cluster \w+, in service on m3 .* 1\. Keep A\. You lose 1 row of B: Address_Set late_0/);
     await expectRun(lab, "recover --yes --accept second-cluster", 0);
     await expectWhole(lab, writer);
   });

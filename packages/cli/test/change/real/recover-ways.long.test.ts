@@ -196,7 +196,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     for (const member of ["m1", "m2"]) await fault(lab, "old-file", member);
     for (const member of ["m1", "m2"]) await lab.server(member).service("start");
     for (let count = 0; count < 10; count++) await lab.write();
-    expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept newer-file");
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("--keep nb:m3");
     expect(lab.server("m3").pid()).toBeUndefined();
   });
 });

@@ -53,9 +53,9 @@ describe.skipIf(realOvs() === "skip")("an accidental cluster that grows", { time
     const { plan, site } = await prepare(lab);
     await addSets(lab.server("m1"), "stray", 2_000);
     // A plan that was only shown is no agreement.
-    expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept second-cluster");
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("1. Keep A.");
     expect(await execute(plan, { site, confirm: () => false })).toMatchObject({ outcome: "declined" });
-    expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept second-cluster");
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("1. Keep A.");
     await expectRun(lab, "recover --yes --accept second-cluster", 0);
     await expectRealRows(lab);
   });

@@ -9,7 +9,8 @@ import { outlineRecovery, type RecoveryPlan } from "../../planners/recover/plan.
 import { choresOf, mayNeedRecovery, type NextStep, plannedStep, refusedStep, unplannedStep } from "../next-step.ts";
 import { checkRemedies } from "../remedies.ts";
 import type { Examination } from "./examination.ts";
-import { prepareRecovery, type RecoveryRequest } from "./prepare-recovery.ts";
+import { prepareRecovery } from "./prepare-recovery.ts";
+import type { RecoveryRequest } from "./recovery-request.ts";
 
 export type AdviseOptions = Pick<RecoveryRequest, "env" | "variationsMax" | "signal"> & {
   /** The directory with the site's saved state. Default: `stateFolder(site)`. */

@@ -36,6 +36,7 @@ export async function rehearseInSurvey<P extends Plan>(
   return await rehearsePlan(plan, { ...site, expected }, markRelays(observation, relays), {
     ...options,
     ...known,
+    ...(Object.keys(survey.kept ?? {}).length > 0 && { accept: ["SECOND_CLUSTER", "NEWER_FILE"] }),
     isSouthboundErased,
   });
 }

@@ -70,7 +70,8 @@ function waitForNorthbound({ outcome: { questions }, report }: Decision, isNorth
   };
   // These do not depend on Northbound. They warn against a manual start or stop, or let one recovery repair both databases.
   const kept = questions.filter(
-    ({ code, flags }) => code === "NO_TOLERANCE" || code === "NEWER_FILE" || flags?.[0] === "--stopped",
+    ({ code, subject, flags }) =>
+      code === "NO_TOLERANCE" || (code === "NEWER_FILE" && subject !== undefined) || flags?.[0] === "--stopped",
   );
   return { kind: "wait-for-northbound", questions: [...kept, question] };
 }

@@ -3,7 +3,6 @@ import { plural } from "@ovnha/client/util/plural";
 import { clustersOf } from "../../survey/clusters.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
-import type { RowSample } from "../../survey/survey.ts";
 import { timeText } from "./time-text.ts";
 
 /** Returns a table of the clusters, if there are several with known rows. The site's own is first. */
@@ -34,15 +33,4 @@ export function comparisonOf({ key, servers, clusterId, alternatives, options }:
 export function rowsText({ key, options }: Situation, id: string): string | undefined {
   const rows = options.clusters?.[key]?.[id]?.totalRows ?? options.rows?.[key]?.[id];
   return rows === undefined ? undefined : plural(rows, "row");
-}
-
-/** Returns a sentence for each side that was compared, to be appended to a question. */
-export function onlyIn(sides: Readonly<Record<string, RowSample | undefined>>): string {
-  return Object.entries(sides)
-    .map(([side, rows]) => (rows === undefined ? "" : `. Named rows only in ${side}: ${sampleText(rows)}`))
-    .join("");
-}
-
-function sampleText({ count, examples }: RowSample): string {
-  return count === 0 ? "none" : `${count} (${examples.join(", ")}${count > examples.length ? ", …" : ""})`;
 }

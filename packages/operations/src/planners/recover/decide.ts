@@ -9,6 +9,7 @@ import { unverifiedServers } from "../../survey/northbounds.ts";
 import { isHeard, isInconsistent, situationsOf } from "../../survey/situation.ts";
 import type { Evidence } from "../../survey/survey.ts";
 import type { StageOptions } from "../northbound-first.ts";
+import { withAnswers } from "./answers.ts";
 import { orderDatabases, unlessPodsRejected, unlessSelfManaged } from "./between-databases.ts";
 import { copiesOf } from "./left-behind.ts";
 import { lostByStandalone } from "./lost-content.ts";
@@ -37,7 +38,7 @@ export function decide(
   // 2. Classify each member.
   const diagnoses = situations.map((situation) => diagnose(site, situation));
   // 3. Decide for each database, and check that the decision leaves nothing behind that it may not.
-  const separate = decideEach(site, diagnoses, observation.endedMs);
+  const separate = withAnswers(diagnoses, decideEach(site, diagnoses, observation.endedMs));
   // 4. Apply the rules between the databases.
   const ordered = orderDatabases(separate, evidence, only);
   return unlessSelfManaged(site, unlessPodsRejected(site, fitPods(site, ordered)));
@@ -54,6 +55,7 @@ function chooseOutcome(diagnosis: Diagnosis): Outcome {
   // Starting the site's cluster would give clients two databases to write to.
   if (leader === undefined && hasSecondCluster) return { kind: "undecided", questions: questionsOf(repairs) };
   if (unlistedLeader !== undefined) return refuse(diagnosis, [...questionsOf(repairs), unlistedLeader]);
+  if (diagnosis.options.kept?.[diagnosis.key]?.source !== undefined) return rebuildCluster(diagnosis);
   if (isHealthy(diagnosis))
     return { kind: "healthy", voters: runningVoters(diagnosis), questions: criticalFindings(diagnosis) };
   // A restore that is past its commit point is finished, even if the old cluster still has most of its files.
@@ -105,18 +107,14 @@ function decideEach(site: Site, diagnoses: readonly Diagnosis[], nowMs: number):
     return { diagnosis, outcome, copies, unpermitted: unpermittedCopies(copies) };
   });
   return checked.map(({ diagnosis, outcome, copies, unpermitted }) => {
-    if (unpermitted.length === 0) return decisionOf(site, diagnosis, outcome);
-    // Southbound goes back together with Northbound, but Northbound only if it is in question itself.
-    const other = checked.find((one) => one.diagnosis !== diagnosis);
-    const partners = (diagnosis.key === "nb" ? other?.copies.leftBehind : other?.unpermitted)?.filter(isBackup) ?? [];
-    const questions = unpermitted.map((copy) => askAboutCopy(diagnosis, copies, copy, partners));
-    const decision = decisionOf(site, withoutWipeClaims(diagnosis, unpermitted), { kind: "undecided", questions });
-    return { ...decision, report: { ...decision.report, backupInQuestion: unpermitted.find(isBackup)?.path } };
+    // One answer settles every question about the site's data, so the outcome keeps them all.
+    const others = outcome.questions.filter(({ rivals }) => rivals !== undefined);
+    // Even a repair's test write would move a cluster that was rolled back further from the file with its lost writes.
+    const isRolledBack = outcome.kind === "repair" && others.some(({ code }) => code !== "SECOND_CLUSTER");
+    if (unpermitted.length === 0 && !isRolledBack) return decisionOf(site, diagnosis, outcome);
+    const questions = [...others, ...unpermitted.map((copy) => askAboutCopy(diagnosis, copies, copy))];
+    return decisionOf(site, withoutWipeClaims(diagnosis, unpermitted), { kind: "undecided", questions });
   });
-}
-
-function isBackup({ servers }: Copy): boolean {
-  return servers.length === 0;
 }
 
 /**

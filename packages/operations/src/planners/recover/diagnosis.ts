@@ -24,7 +24,8 @@ export interface Diagnosis extends Situation {
 }
 
 export function diagnose(site: Site, situation: Situation): Diagnosis {
-  const lostRows = situation.leader === undefined ? [] : lostContent(situation);
+  const lostRows =
+    situation.leader === undefined || situation.options.kept?.[situation.key] ? [] : lostContent(situation);
   const repairs = situation.servers
     .map((server) => chooseRepair(situation, server))
     .map((repair) => leaveRetired(site, situation, repair))

@@ -14,7 +14,9 @@ export function isOutdatedForGuard(situation: Situation, server: Server): boolea
 /** Turns the start of a server into a question if its guard remembers another cluster, which only an operator may overrule. */
 export function requireGuard(situation: Situation, repair: MemberRepair): MemberRepair {
   const { server, kind } = repair;
-  const refusal = kind === "start" ? refusalOf(situation, server) : undefined;
+  // The operator's answer is stored as an acceptance before the plan runs, which updates the guard.
+  const isAnswered = situation.options.kept?.[situation.key] !== undefined;
+  const refusal = kind === "start" && !isAnswered ? refusalOf(situation, server) : undefined;
   if (refusal === undefined || refusal.isOutdated) return repair;
   const accept = {
     text: "if this cluster has the right data, update the guard with {command}",

@@ -1,13 +1,13 @@
 /** Lists what an outcome leaves behind, and the data with which it continues. */
 import { checkContinuity } from "@ovnha/backup/internal";
-import { isSavedFile, type Outcome } from "../../steps/decision.ts";
-import { clientRows } from "../../survey/client-rows.ts";
+import { endsWorking, isSavedFile, type Outcome } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
-import { type Copies, type Copy, copyOf, lastWriteOn, sizeOfData } from "../../survey/copies.ts";
-import { rollbackOf } from "../../survey/lost-entries.ts";
+import { type Copies, type Copy, copyOf, lastWriteOn, sourceOf } from "../../survey/copies.ts";
 import { lastIndexOf, type Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
+import { isAccepted } from "./repair.ts";
+import { contendingFiles } from "./unused-files.ts";
 
 /** `index`: the last log index that the plan keeps. */
 type Source = Copies["source"] & { readonly index: number };
@@ -19,14 +19,17 @@ export function copiesOf(
   nowMs: number,
   northbound: Copies["northbound"],
 ): Copies {
-  const { options, leader } = situation;
-  const source = sourceOf(situation, outcome);
+  const { leader } = situation;
+  const source = keptBy(situation, outcome, nowMs);
   const inFiles = filesLeftBehind(situation, outcome, source, nowMs);
-  const inBackups = backupsLeftBehind(situation, outcome, source, nowMs).filter(
-    ({ clusterId }) => !inFiles.some((copy) => copy.clusterId === clusterId),
-  );
-  const leftBehind = [...inFiles, ...inBackups].map((copy) =>
-    options.accept?.includes(flagFor(situation, copy)) ? { ...copy, isLossAccepted: true } : copy,
+  // A question about the site's data must show every side, so it looks at the same files as a plan that settles it.
+  const settles = endsWorking({ outcome }) || outcome.questions.some(({ rivals }) => rivals !== undefined);
+  const saved = settles
+    ? [...backupsLeftBehind(situation, outcome, source, nowMs), ...preparedLeftBehind(situation, source, nowMs)]
+    : [];
+  const others = saved.filter(({ clusterId }) => !inFiles.some((copy) => copy.clusterId === clusterId));
+  const leftBehind = [...inFiles, ...others].map((copy) =>
+    isAccepted(situation, flagFor(situation, copy)) ? { ...copy, isLossAccepted: true } : copy,
   );
   return { source, sourceHasLeader: leader !== undefined, northbound, leftBehind };
 }
@@ -38,6 +41,8 @@ function filesLeftBehind(situation: Situation, outcome: Outcome, source: Source,
     ...(outcome.kind === "rebuild" ? outcome.members : []),
   ];
   return [...clustersOf([...new Set(replaced)])].flatMap(([id, servers]) => {
+    // Their log indexes prove that a rebuild has carried them over.
+    if ("discard" in outcome && servers.every((server) => outcome.discard.superseded.includes(server))) return [];
     const copy = copyOf(situation, source.clusterId, id, servers, nowMs);
     if (id !== source.clusterId) return copy;
     const isAhead = id !== situation.clusterId && servers.some(({ committed }) => committed > source.index);
@@ -45,51 +50,41 @@ function filesLeftBehind(situation: Situation, outcome: Outcome, source: Source,
   });
 }
 
-/**
- * Every plan that keeps the site in service passes over the backups of clusters that the choice could not rule out, and the later
- * backups of wipe bootstraps. A rebuild passes over all later backups.
- */
+/** Every plan that settles the site's data passes over the backups of all other clusters, whatever the choice has made of them. */
 function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Source, nowMs: number): Copy[] {
-  const { key, options, servers, alternatives, bootstraps, lineage, clusterId: own = "" } = situation;
-  if (kind !== "healthy" && kind !== "repair" && kind !== "rebuild") return [];
-  const all = options.clusterBackups?.[key] ?? [];
-  const { lastWriteMs = Number.POSITIVE_INFINITY } = source;
-  // A quiet cluster has no recent write, but its backups and the operator's decisions also show that it has been the site's.
-  const keptMs = Math.max(
-    lastWriteMs,
-    decidedMs(situation),
-    all.find((one) => one.clusterId === own)?.confirmedMs ?? 0,
-  );
-  const copies = all.flatMap(({ clusterId, lastMs, isRejected }) => {
+  const { key, options, servers, alternatives, lineage } = situation;
+  const hasFiles = clustersOf(servers).has(source.clusterId);
+  const copies = (options.clusterBackups?.[key] ?? []).flatMap(({ clusterId }) => {
     if (clusterId === source.clusterId || lineage.wasUndone(clusterId)) return [];
-    const isAbsent = !clustersOf(servers).has(clusterId);
-    const isAlternative = isAbsent && alternatives.includes(clusterId);
-    const isLater =
-      kind === "rebuild"
-        ? lastMs > lastWriteMs
-        : isAbsent && (isRejected === true || bootstraps.includes(clusterId)) && lastMs > keptMs;
-    return isAlternative || isLater
-      ? { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), isDisputed: isAlternative }
-      : [];
+    // A cluster that stays on its members is not left behind yet.
+    if (kind !== "rebuild" && clustersOf(servers).has(clusterId)) return [];
+    const isDisputed = alternatives.includes(clusterId) && !clustersOf(servers).has(clusterId);
+    return { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), isDisputed };
   });
-  return [...copies, ...backupAheadOfSource(situation, kind === "rebuild", source, nowMs)];
-}
-
-function decidedMs({ key, database, clusterId, options: { history, hosts } }: Situation): number {
-  const plans = (hosts?.records ?? []).filter(
-    ({ stage, successions }) =>
-      stage === "done" && successions.some((one) => one.database === key && one.to === clusterId),
-  );
-  return Math.max(history?.databases[database]?.acceptedMs ?? 0, ...plans.map(({ atMs }) => atMs));
+  return [...copies, ...backupAheadOfSource(situation, kind === "rebuild" || !hasFiles, source, nowMs)];
 }
 
 /**
- * Returns the backup whose data the source does not continue. If saved state or a member's file shows the loss, it has its own question.
+ * No client has used such a file, so it counts as of the time of its plan. It is dispensable if the source has all its rows, if the
+ * source is on its line and was written later, or after a later decision.
+ */
+function preparedLeftBehind(situation: Situation, source: Source, nowMs: number): Copy[] {
+  const files = situation.key === "nb" ? contendingFiles(situation) : [];
+  return files.flatMap(({ cid = "", path }) => {
+    if (cid === source.clusterId) return [];
+    const copy = copyOf(situation, source.clusterId, cid, [], nowMs);
+    const plan = situation.abandoned.find(({ successions }) => successions.some(({ to }) => to === cid));
+    const lastWriteMs = copy.ownRows === 0 ? Number.NEGATIVE_INFINITY : plan?.atMs;
+    return { ...copy, path, lastWriteMs, beganWithRows: true };
+  });
+}
+
+/**
+ * Returns the backup whose data the source does not continue.
  * A rebuild takes the furthest backup that is intact, so there only one that the cluster has since abandoned is left behind.
  */
 function backupAheadOfSource(situation: Diagnosis, isRebuild: boolean, source: Source, nowMs: number): Copy[] {
-  const { key, database, options, lostRows } = situation;
-  if (lostRows.length > 0 || rollbackOf(situation) !== undefined) return [];
+  const { key, database, options } = situation;
   const { clusterId } = source;
   const { acceptedMs } = options.history?.databases[database] ?? {};
   const ofServer = isRebuild ? undefined : options.continuity?.[key];
@@ -100,11 +95,9 @@ function backupAheadOfSource(situation: Diagnosis, isRebuild: boolean, source: S
   });
   const continuity = ofServer?.answer === "no" ? ofServer : ofFiles;
   if (continuity.answer !== "no") return [];
-  const { path, endMs: lastWriteMs, manifest } = continuity.backup;
-  // Whatever the counts say, the backup has data that the source lacks.
-  const rows = (manifest && clientRows(key, manifest.rows)) || undefined;
+  const { path, endMs: lastWriteMs } = continuity.backup;
   const copy = copyOf(situation, clusterId, clusterId, [], nowMs);
-  return [{ ...copy, path, lastWriteMs, clientRows: rows, isDisputed: true, isLossAccepted: false }];
+  return [{ ...copy, path, lastWriteMs, clientRows: undefined, isDisputed: true, isLossAccepted: false }];
 }
 
 /** Returns the code with which the operator accepts the loss of a copy. */
@@ -112,16 +105,18 @@ export function flagFor({ clusterId: own }: Situation, { clusterId, servers }: C
   return servers.length > 0 && clusterId !== own ? "SECOND_CLUSTER" : "NEWER_FILE";
 }
 
-function sourceOf(situation: Situation, outcome: Outcome): Source {
+function keptBy(situation: Situation, outcome: Outcome, nowMs: number): Source {
   const { servers, clusterId: own = "" } = situation;
   const chosen = outcome.kind === "rebuild" ? outcome.source : undefined;
   const file = chosen !== undefined && isSavedFile(chosen) ? chosen : undefined;
   const clusterId = file?.cid ?? (chosen as Server | undefined)?.clusterId ?? own;
   const holders = chosen === undefined ? (clustersOf(servers).get(own) ?? []) : [chosen as Server];
+  const [source, family] = [sourceOf(situation, clusterId, nowMs), sourceOf(situation, own, nowMs)];
   return {
     clusterId,
+    approvedMs: family.approvedMs,
     index: file === undefined ? Math.max(0, ...holders.map(lastIndexOf)) : (file.index ?? 0),
-    lastWriteMs: file === undefined ? lastWriteOn(holders) : file.takenMs,
-    size: sizeOfData(situation, clusterId) ?? sizeOfData(situation, own),
+    lastWriteMs: file === undefined ? (lastWriteOn(holders) ?? source.lastWriteMs) : file.takenMs,
+    size: source.size ?? family.size,
   };
 }

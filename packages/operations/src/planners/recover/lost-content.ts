@@ -1,27 +1,25 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
-import type { Advice } from "@ovnha/cluster/core";
 import { DATABASE_KEYS } from "@ovnha/cluster/internal/core";
-import { adviceOf, advised, ovnha, type Sentences } from "@ovnha/cluster/internal";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
-import type { Decision } from "../../steps/decision.ts";
+import type { Decision, Question } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
-import type { SourceFacts } from "../../survey/facts.ts";
 import { backupWithLostEntries } from "../../survey/lost-entries.ts";
-import { timeText } from "./time-text.ts";
 import { ask, type MemberRepair, manualRemedy } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { unusedFiles } from "./unused-files.ts";
 
 /** Returns the losses that saved state or set-aside files show. The permission covers those that the backups show. */
-export function lostContent(situation: Situation): PlanFinding[] {
+export function lostContent(situation: Situation): Question[] {
   const { judged, options, key, clusterId = "" } = situation;
   // ovn-northd recreates these rows as soon as the lock holder reads the site's Northbound.
   if (key === "sb" && options.notices?.some(({ code }) => code === "southbound-erased")) return [];
   const finding = judged.verdict.findings.find(({ code }) => code === "content-lost");
   if (finding !== undefined) {
     const evidence = finding.evidence.map(({ member, text }) => (member === undefined ? text : `${member}: ${text}`));
-    const remedy = advised(withBackup(manualRemedy(finding), backupWithLostEntries(situation)));
-    return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, ...remedy }];
+    const backup = backupWithLostEntries(situation);
+    const text = `${finding.title} (${evidence.join("; ")})`;
+    return [{ code: "NOT_HEALTHY", text, ...advised(manualRemedy(finding)), rivals: backup && [backup.path] }];
   }
   const isEmpty = options.rows?.[key]?.[clusterId] === 0 && options.accepted?.includes(clusterId) !== true;
   return isEmpty && key === "nb" ? unusedFiles(situation) : [];
@@ -37,18 +35,6 @@ export function lostByStandalone({ key, options }: Situation): PlanFinding[] {
     { text: "To keep the present data instead, run {command}", command: ovnha("accept") },
   ]);
   return [{ code: "NOT_HEALTHY", text: `the database ${continuity.reason}`, ...remedy }];
-}
-
-/** Names the backup in the remedy's `restore` command. Without a file, that command would choose a backup from after the rollback. */
-function withBackup(remedy: Sentences, backup: SourceFacts | undefined): Sentences {
-  if (backup === undefined) return remedy;
-  const kind = backup.isContinuous === true ? "continuous backup" : "backup";
-  const found = `The ${kind} from ${timeText(backup.takenMs)} has writes that were lost.`;
-  const command = ovnha("restore", backup.path, "--accept", "still-alive");
-  const parts = adviceOf(advised(remedy));
-  const isRestore = (part: Advice): boolean => part.command?.name === "restore";
-  if (!parts.some(isRestore)) return [parts, found, { text: "To restore it, run {command}", command }];
-  return parts.map((part) => (isRestore(part) ? [found, { ...part, command }] : part));
 }
 
 /** Returns a warning if only the off-site copy could show whether a working cluster has replaced the site's own, and it was not read. */

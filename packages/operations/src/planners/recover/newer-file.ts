@@ -4,19 +4,20 @@ import { plural } from "@ovnha/client/util/plural";
 import { sharedUntil } from "../../survey/file-conditions.ts";
 import { backupWithLostEntries } from "../../survey/lost-entries.ts";
 import type { Server } from "../../survey/server.ts";
-import { ask, type MemberRepair } from "./repair.ts";
+import { ask, isAccepted, type MemberRepair, withRival } from "./repair.ts";
+import { memberSide } from "../../survey/sides.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** `lastIndex`: the end of the log with which the cluster goes on. */
 export function guardNewerFile(situation: Situation, repair: MemberRepair, lastIndex: number): MemberRepair {
   const { server } = repair;
   if ((repair.kind !== "start" && repair.kind !== "rejoin") || server.clusterId !== situation.clusterId) return repair;
-  const missing = server.committed - sharedUntil(situation.leader?.view.status, server.log.term, lastIndex);
+  const missing = server.committed - sharedUntil(situation.leader?.view.seen, server.disk, lastIndex);
   if (missing <= 0) return repair;
   const loss = `${plural(missing, "committed log entry", "committed log entries")} that only ${server.name} has`;
-  if (situation.options.accept?.includes("NEWER_FILE") === true) return { ...repair, kind: "rejoin", loss };
+  if (isAccepted(situation, "NEWER_FILE")) return { ...repair, kind: "rejoin", loss };
   const remedy = [howToKeep(situation, server), "To discard the extra entries instead, add --accept newer-file"];
-  return ask(
+  const question = ask(
     server,
     "Raft log is ahead of the cluster",
     "NEWER_FILE",
@@ -24,6 +25,10 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
     `the Raft log has ${plural(missing, "committed entry", "committed entries")} that a repair would lose`,
     ["--accept", "newer-file"],
   );
+  // A running server may have those entries only in its memory.
+  if (server.state === "answers") return question;
+  const backup = server.flaw === undefined ? undefined : backupWithLostEntries(situation);
+  return withRival(question, backup?.path ?? memberSide(situation, server));
 }
 
 /** Returns how to get the server's extra entries back. A backup is preferred, because it needs no copy and has been verified. */

@@ -1,12 +1,11 @@
 /** Members that have another cluster than the site's own: when it is discarded, and what the operator must decide otherwise. */
 import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
-import type { Advice } from "@ovnha/cluster/core";
 import { clustersOf, judgeOther } from "../../survey/clusters.ts";
 import { type Server, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
-import { onlyIn, rowsText } from "./comparison.ts";
-import { ask, isBlockedBy, type MemberRepair } from "./repair.ts";
-import { askAboutReplacement, hasSetAsideFile } from "./replaced-cluster.ts";
+import { rowsText } from "./comparison.ts";
+import { ask, isAccepted, isBlockedBy, type ManualRepair, type MemberRepair, withRival } from "./repair.ts";
+import { adviceWithoutOriginal, isRecordedBootstrap } from "./replaced-cluster.ts";
 
 /** How many of the rows that are discarded are named in the summary. */
 const NAMED_MAX = 8;
@@ -65,43 +64,41 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   if (isSuperseded) return { ...discard("database file predates a cluster rebuild"), discards: "superseded" };
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const content = rowsText(situation, clusterId) ?? "the rows";
-  if (options.accept?.includes("SECOND_CLUSTER") === true)
+  // The permission checks this too, together with the times.
+  if (options.uniqueRows?.[clusterId]?.[situation.clusterId ?? ""]?.count === 0 && hasOwn)
+    return discard("in another cluster, whose named rows the site's cluster has too", `${content} of ${what}`);
+  if (isAccepted(situation, "SECOND_CLUSTER"))
     return discard("in a second cluster (split brain)", `${content} of ${what}`);
   if (situation.consented.includes(clusterId))
-    return discard("in a cluster that an interrupted operation was replacing", `${content} of ${what}`);
-  const keep = adviceToKeep(situation, clusterId);
-  if (!isStandalone && !hasOwn && !hasSetAsideFile(situation)) return askAboutReplacement(situation, server, clusterId);
-  const flags = ["--accept", "second-cluster"];
-  const compared = key === "nb" ? options.uniqueRowsByCluster : undefined;
-  const difference = onlyIn({
-    "this cluster": compared?.[clusterId],
-    "the other": compared?.[situation.clusterId ?? ""],
-  });
-  if (isFormer(situation, clusterId))
-    return ask(
-      server,
-      "in the pre-rebuild cluster, which may have extra writes",
-      "SECOND_CLUSTER",
-      [
-        "to keep the current cluster, add --accept second-cluster (the old file stays on disk).",
-        "Only if you want the old cluster back and can lose all writes since the rebuild,",
-        keep,
-      ],
-      `${what} predates a rebuild, and may have writes that the current cluster lacks${difference}`,
-      flags,
+    return discard("in a cluster that an operator has given up", `${content} of ${what}`);
+  return withRival(askAboutCluster(situation, server, clusterId, `${content} of ${what}`), clusterId);
+}
+
+/** The answers replace the remedy if both sides have a usable file. */
+function askAboutCluster(situation: Situation, server: Server, id: string, content: string): ManualRepair {
+  const { servers, clusterId: own = "" } = situation;
+  const question = (problem: string, detail: string, remedy: Sentences, flags?: string[]): ManualRepair =>
+    ask(server, problem, "SECOND_CLUSTER", remedy, `the database holds ${content}, ${detail}`, flags);
+  if (!id.startsWith(STANDALONE) && !clustersOf(servers).has(own))
+    return question(
+      isRecordedBootstrap(situation, id) ? "bootstrapped a new cluster after a disk wipe" : "unexpected cluster ID",
+      `and no member uses a file of the original cluster ${own} any more`,
+      adviceWithoutOriginal(situation, id),
     );
-  return ask(
-    server,
-    "in a second cluster (split brain)",
-    "SECOND_CLUSTER",
-    joinSentences(
-      ["to keep these rows and discard the expected cluster's data,", keep],
-      "To discard these rows instead, add --accept second-cluster",
-    ),
-    `the database holds ${content} of ${what}, but the expected cluster is ${situation.clusterId}${whyExpected(situation)}. ` +
-      `Their data cannot be merged${difference}`,
-    flags,
+  const remedy = joinSentences(
+    {
+      text: "to keep these rows, copy this member's database file to this machine and run {command}",
+      command: ovnha("restore", "FILE"),
+    },
+    "To discard them instead, add --accept second-cluster",
   );
+  const flags = ["--accept", "second-cluster"];
+  if (isFormer(situation, id)) {
+    const detail = "which predates a rebuild, and may have writes that the current cluster lacks";
+    return question("in the pre-rebuild cluster, which may have extra writes", detail, remedy, flags);
+  }
+  const detail = `but the expected cluster is ${own}${whyExpected(situation)}. Their data cannot be merged`;
+  return question("in a second cluster (split brain)", detail, remedy, flags);
 }
 
 const REASONS = {
@@ -114,23 +111,6 @@ const REASONS = {
 
 function whyExpected({ rule = "question" }: Situation): string {
   return REASONS[rule];
-}
-
-/** Returns how the operator makes another cluster on the members the site's own. */
-export function adviceToKeep(situation: Situation, clusterId: string): Advice {
-  const { servers, database, clusterId: own = "" } = situation;
-  // A pinned id is followed to the cluster that was made from it, so it cannot choose the former one.
-  if (clusterId.startsWith(STANDALONE) || isFormer(situation, clusterId))
-    return {
-      text: "copy this member's database file to this machine and run {command}",
-      command: ovnha("restore", "FILE"),
-    };
-  return clustersOf(servers).has(own)
-    ? {
-        text: `set expected.clusterIds.${database} to ${clusterId} in the site file, and add --accept second-cluster`,
-        needs: "site-file",
-      }
-    : { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") };
 }
 
 function isFormer({ servers, lineage }: Situation, clusterId: string): boolean {

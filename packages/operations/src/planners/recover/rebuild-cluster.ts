@@ -7,11 +7,9 @@ import { adviceOf, advised, joinSentences, ovnha, recommends } from "@ovnha/clus
 import { tooFewServers } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
-import type { SourceFacts } from "../../survey/facts.ts";
 import { withoutBackup } from "../neutron.ts";
 import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.ts";
 import { isDenied, isToolMissing } from "./contradictions.ts";
-import { clientRows } from "../../survey/client-rows.ts";
 import { type Diagnosis, refuse } from "./diagnosis.ts";
 import { askAboutEmptyBackup } from "./empty-backup.ts";
 import { ask, isBlockedBy, type MemberRepair, questionsOf } from "./repair.ts";
@@ -43,7 +41,7 @@ export function rebuildCluster(diagnosis: Diagnosis): Outcome {
   if (source === undefined || included.length === 0)
     return refuseFor([...unusedFiles(diagnosis), noContent(diagnosis)]);
   const backup = asBackup(source);
-  const objections = backup ? [...laterBackup(diagnosis, backup), ...askAboutEmptyBackup(diagnosis, backup)] : [];
+  const objections = backup ? askAboutEmptyBackup(diagnosis, backup) : [];
   if (objections.length > 0) return refuseFor(objections);
   if (leaderChecker !== undefined && included.length < leaderChecker.serversMin)
     return refuse(diagnosis, [tooFewServers(leaderChecker, "the rebuild", included.length)]);
@@ -53,6 +51,7 @@ export function rebuildCluster(diagnosis: Diagnosis): Outcome {
     source,
     members: included.map(({ server }) => server),
     away: away.map(({ name }) => name),
+    isChosen: diagnosis.options.kept?.[diagnosis.key]?.source !== undefined,
     highestIndex,
     discard,
     losses: rebuildLosses(diagnosis, source, chosen.restore, groups),
@@ -79,7 +78,8 @@ function groupMembers(diagnosis: Diagnosis, { source, lastIndex }: Chosen): Memb
   const foreign = repairs.filter((repair) => isBlockedBy(repair, "NOT_THE_MEMBER"));
   const included = repairs
     .filter((repair) => !away.includes(repair.server) && !foreign.includes(repair))
-    .map((repair) => guardNewerFile(diagnosis, requireAccess(diagnosis, repair), lastIndex))
+    .map((repair) => requireAccess(diagnosis, repair))
+    .map((repair) => (repair.server === source ? repair : guardNewerFile(diagnosis, repair, lastIndex)))
     .map((repair) => (isDispensable(repair.server) ? offerToLeaveOut(repair) : repair));
   return { included, away, foreign };
 }
@@ -230,27 +230,6 @@ function newerHandMade(situation: Situation, source: Source): string[] {
   ];
 }
 
-/** Another operator may have rebuilt the cluster, so that this machine remembers a former id. */
-function laterBackup({ options, key, lineage, accidental }: Situation, own: SourceFacts): PlanFinding[] {
-  const known = [...lineage.generations(own.cid ?? ""), ...accidental];
-  const later = options.backups?.find(
-    ({ database, cid = "", rows = {}, takenMs }) =>
-      database === key && takenMs > own.takenMs && !known.includes(cid) && clientRows(key, rows) > 0,
-  );
-  if (later === undefined) return [];
-  const text = `the newest backup, ${later.path}, has a different cluster ID from ${own.path}`;
-  return [
-    {
-      code: "AMBIGUOUS",
-      text,
-      ...advised({
-        text: "choose the backup that holds your data, and run {command}",
-        command: ovnha("restore", "FILE"),
-      }),
-    },
-  ];
-}
-
 /** Asks about a member that ovnha cannot read or start, because a rebuild compares every log and replaces every server. */
 function requireAccess(situation: Situation, repair: MemberRepair): MemberRepair {
   const { server } = repair;
@@ -270,12 +249,14 @@ function requireAccess(situation: Situation, repair: MemberRepair): MemberRepair
   return ask(server, problem, "NO_FILE", "check the member's host, and that this machine can run commands on it");
 }
 
-function lossesOf({ options }: Situation, source: Source, away: readonly { readonly name: string }[]): string[] {
+function lossesOf({ key, options }: Situation, source: Source, away: readonly { readonly name: string }[]): string[] {
   if (isSavedFile(source) && source.isContinuous === true) return [continuousLoss(source, options)];
   if (isSavedFile(source) && source.kind === "backup") {
     const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
     return [`writes since ${timeText(source.takenMs)} (the backup has ${plural(rows, "row")})`];
   }
+  if (!isSavedFile(source) && options.kept?.[key]?.source !== undefined)
+    return ["all writes to the other members since they were rolled back"];
   // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
   const { modifiedMs = 0, lastWriteMs = modifiedMs } = isSavedFile(source)
     ? { modifiedMs: source.takenMs, lastWriteMs: undefined }

@@ -15,11 +15,12 @@ export function rebuildSteps(
   decisions: readonly Rebuilt[],
   beforeStop: readonly Check[],
 ): Step[] {
-  const newest = decisions.flatMap(noNewerFile);
+  const newest = decisions.filter(({ outcome }) => outcome.isChosen !== true).flatMap(noNewerFile);
   return newClusterSteps({ ...context, site: siteOf(context.site, decisions) }, hosts, {
     clusters: decisions.map((decision) => ({
       source: sourceOf(decision),
       includeUncommitted: true,
+      isChosen: decision.outcome.isChosen,
       highestIndex: decision.outcome.highestIndex,
       atMs: hosts.atMs,
     })),
@@ -68,8 +69,9 @@ function stillLost(decision: Rebuilt): Check[] {
   ];
 }
 
-function hasSource({ database, outcome: { source } }: Rebuilt): Check[] {
-  return isSavedFile(source)
+/** A chosen file is known to be ahead of its leader, and the plan has copied it already. */
+function hasSource({ database, outcome: { source, isChosen } }: Rebuilt): Check[] {
+  return isSavedFile(source) || isChosen === true
     ? []
     : observed({ type: "has-file", database, member: source.name, serverId: source.id ?? "" });
 }

@@ -5,6 +5,7 @@ import { adviceWithout, advised, recommends, type Sentences } from "@ovnha/clust
 import type { PlanCode } from "../../plan/plan.ts";
 import type { Question } from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
+import type { Situation } from "../../survey/situation.ts";
 
 export type MemberRepair = {
   readonly server: Server;
@@ -48,6 +49,16 @@ export function ask(
 ): ManualRepair {
   const question = { code, ...aboutMembers([server.name], detail), ...advised(remedy), ...(flags && { flags }) };
   return { server, kind: "needs-operator", problem, question };
+}
+
+/** Marks a question as one about the site's data. `rival` is the ID of the side that the repair would lose. */
+export function withRival(repair: ManualRepair, rival: string): ManualRepair {
+  return { ...repair, question: { ...repair.question, rivals: [rival] } };
+}
+
+/** Returns whether the operator has agreed to a loss: with its flag, or by choosing the data to keep. */
+export function isAccepted({ key, options }: Situation, code: "SECOND_CLUSTER" | "NEWER_FILE"): boolean {
+  return options.kept?.[key] !== undefined || options.accept?.includes(code) === true;
 }
 
 /** Returns the text of a question, such as `m1, m2: disk full`, and its parts if it is about one member. */

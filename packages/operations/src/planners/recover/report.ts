@@ -2,7 +2,6 @@
 import type { Severity } from "@ovnha/cluster/core";
 import { weightOf } from "@ovnha/cluster/internal/core";
 import { adviceWithout, advised, renderAdvice } from "@ovnha/cluster/internal";
-import type { PlanFinding } from "../../plan/plan.ts";
 import { NO_REPORT, type Outcome, type Question, type Report } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
@@ -115,12 +114,13 @@ function hasOnlyStandalone({ servers }: Situation): boolean {
   return [...clustersOf(servers).keys()].every((id) => id.startsWith(STANDALONE));
 }
 
-export function askWhichCluster(situation: Situation): PlanFinding {
+export function askWhichCluster(situation: Situation): Question {
   const { servers, database } = situation;
   const clusters = [...clustersOf(servers)];
   const found = clusters.map(([id, own]) => (id.startsWith(STANDALONE) ? id : `${id} on ${namesOf(own)}`));
   return {
     code: "AMBIGUOUS",
+    rivals: clusters.map(([id]) => id),
     text: `ovnha cannot choose a cluster to keep. The members have these databases: ${found.join("; ")}`,
     ...advised(
       hasOnlyStandalone(situation)

@@ -53,13 +53,23 @@ export function chooseSource(situation: Situation): Chosen {
   );
   const indexes = [...servers.map(({ log }) => log.index), ...[...spares, ...prepared].map(({ index = 0 }) => index)];
   const highestIndex = Math.max(lineage.highestIndex, ...indexes);
-  const wanted = preparedByRestore(situation, spares);
+  const wanted = chosenByOperator(situation, spares) ?? preparedByRestore(situation, spares);
   if (wanted !== undefined) return { ...wanted, lastIndex: Number.POSITIVE_INFINITY, highestIndex };
   return {
     source: best?.source,
     lastIndex: best?.index ?? 0,
     highestIndex,
   };
+}
+
+/** If the chosen file has become unusable, no other one takes its place. */
+function chosenByOperator(
+  { key, options, servers }: Situation,
+  spares: readonly SourceFacts[],
+): Pick<Chosen, "source"> | undefined {
+  const { source: wanted } = options.kept?.[key] ?? {};
+  if (wanted === undefined) return undefined;
+  return { source: servers.find(({ name }) => name === wanted) ?? spares.find(({ path }) => path === wanted) };
 }
 
 /** A restore goes back in time on purpose. Once it has moved the files away, the newest ones are those that were not wanted. */
@@ -80,11 +90,9 @@ function rank({ lineage }: Situation, family: readonly string[], spare: SourceFa
   const term = kind === "backup" ? undefined : spare.term;
   if (family.includes(cid) || (spare.cid === undefined && family.includes("")))
     return [{ source: spare, generation: family.indexOf(cid), term, index }];
-  // A file that was prepared and never used has the rows of its source, whatever its own index says.
-  const origin = lineage.originOf(cid);
-  const generation = family.indexOf(origin?.source?.clusterId ?? "");
-  const isUnused = origin?.index !== undefined && index === origin.index;
-  return generation >= 0 && isUnused
-    ? [{ source: spare, generation, term: undefined, index: origin.source?.index ?? 0 }]
+  const origin = lineage.sourceOfUnused(spare);
+  const generation = family.indexOf(origin?.clusterId ?? "");
+  return origin !== undefined && generation >= 0
+    ? [{ source: spare, generation, term: undefined, index: origin.index ?? 0 }]
     : [];
 }

@@ -2,7 +2,14 @@
 import { baseName } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
-import { changesOf, type Decision, isRebuilt, isSavedFile, type Question } from "../../steps/decision.ts";
+import {
+  changesOf,
+  type DataChoice,
+  type Decision,
+  isRebuilt,
+  isSavedFile,
+  type Question,
+} from "../../steps/decision.ts";
 import { aboutMembers } from "./repair.ts";
 
 /** One text for each database, or one for both if they are equal. */
@@ -10,6 +17,8 @@ export interface RecoverySummary {
   readonly problems: readonly string[];
   /** The lines of a table that shows rival clusters side by side. */
   readonly comparison?: readonly string[];
+  /** Set if the operator must choose which data is the site's. */
+  readonly choice?: DataChoice | undefined;
   readonly actions: readonly string[];
   /** Empty: nothing is lost that a disk still has. */
   readonly losses: readonly string[];
@@ -25,14 +34,18 @@ export function summarize(decisions: readonly Decision[]): RecoverySummary {
     merged(decisions, (decision) => (of(decision).length === 0 ? [] : [{ text: of(decision).join(separator) }])).map(
       ({ text }) => text,
     );
+  const [choice] = decisions.flatMap(({ report }) => report.choice ?? []);
   return {
     problems: lines(({ report }) => report.problems),
     comparison: [...new Set(decisions.flatMap(({ report }) => report.comparison))],
+    ...(choice && { choice }),
     actions: lines(actionsOf),
     losses: lines(({ outcome }) => ("losses" in outcome ? outcome.losses : []), ". Also lost: "),
     estimatedMs: estimateMs(decisions) + (decisions.some(replacesPods) ? PODS_MS : 0),
     questions: merged(decisions, ({ outcome }) => byCause(outcome.questions)),
-    warnings: merged(decisions, ({ report }) => report.warnings.map(({ subject: _subject, ...warning }) => warning)),
+    warnings: merged(decisions, ({ report }) =>
+      report.warnings.map(({ subject: _subject, rivals: _rivals, ...warning }) => warning),
+    ),
   };
 }
 
@@ -47,7 +60,7 @@ function byCause(questions: readonly Question[]): PlanFinding[] {
     string,
     { readonly question: PlanFinding; readonly cause: string; readonly members: Set<string> }
   >();
-  for (const { subject, ...question } of questions) {
+  for (const { subject, rivals: _rivals, ...question } of questions) {
     const { member, cause = question.text } = subject ?? {};
     const id = JSON.stringify({ ...question, text: cause });
     const known = causes.get(id) ?? { question, cause, members: new Set<string>() };

@@ -1,9 +1,12 @@
 /** Reports the files that abandoned plans have made. They never outrank a cluster, but the operator may still want their data. */
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
+import type { PlanRecord } from "../../plan/record.ts";
+import { clustersOf } from "../../survey/clusters.ts";
 import { isAbandonedRestore, isPreparedBy } from "../../survey/commit-point.ts";
-import type { SourceFacts } from "../../survey/facts.ts";
-import type { Situation } from "../../survey/situation.ts";
+import { wasWrittenSince } from "../../survey/copies.ts";
+import { hostFacts, type SourceFacts } from "../../survey/facts.ts";
+import { mayBeNew, type Situation } from "../../survey/situation.ts";
 import { chooseSource } from "./source.ts";
 
 /** Returns the findings about such files. They are questions if Northbound has no data, and otherwise warnings. */
@@ -12,21 +15,56 @@ export function unusedFiles(situation: Situation): PlanFinding[] {
 }
 
 /**
- * Returns a finding if an abandoned or undone rebuild has left a file whose data the site does not continue with.
+ * Returns the files of abandoned plans that a recovery must not pass over silently, one for each cluster.
  *
- * A rebuild makes its files from the site's own data, so they can be the last copy. For example, an operator undoes a rebuild, and
- * then the member with the only original file is wiped too.
- *
- * Clients may have written to the present cluster since. So the remedy has no `--accept` flag for `restore`, which then refuses to
- * replace a working cluster and says what that would lose.
+ * - A rebuild makes its files from the site's own data, so they can be the last copy. For example, an operator undoes a rebuild, and
+ *   then the member with the only original file is wiped too.
+ * - A restore's files have the data that an operator has last asked for, and the site may have lost it. For example, an operator
+ *   restores a dump after a wipe, and the command is killed. The empty cluster keeps running.
  */
-function unusedRebuild(situation: Situation): PlanFinding[] {
+export function contendingFiles(situation: Situation): SourceFacts[] {
+  const { key, prepared } = situation;
+  const restore = lastAbandonedRestore(situation);
+  const ofRestore = prepared.filter(
+    (file) =>
+      restore !== undefined &&
+      file.database === key &&
+      isPreparedBy([restore], file) &&
+      (mayHaveCommitted(situation, restore) || mayBeLost(situation, file)),
+  );
+  const files = [...filesOfRebuilds(situation), ...ofRestore.filter((file) => !isContinued(situation, file))];
+  return files.filter((file) => file === files.find(({ cid }) => cid === file.cid));
+}
+
+/** Only a disk that has been lost since could show whether the first rename has happened. */
+function mayHaveCommitted({ key, servers, leader, options }: Situation, record: PlanRecord): boolean {
+  const hasLostDisk = servers.some(
+    ({ name }) => !hostFacts(options.hosts, name, key)?.aside?.some(({ plan }) => plan === record.plan),
+  );
+  return record.stage === "moved" && hasLostDisk && leader === undefined && !wasWrittenSince(record, servers);
+}
+
+/** A file is another site's if the members' cluster is on another line, and already existed at the file's last write. */
+function mayBeLost(situation: Situation, { cid = "", takenMs }: SourceFacts): boolean {
+  const { key, servers, clusterId = "", options } = situation;
+  if (!clustersOf(servers).has(clusterId)) return true;
+  const { [clusterId]: own, [cid]: saved } = options.clusters?.[key] ?? {};
+  const isOlder = (own?.bornMs ?? Number.NaN) <= takenMs;
+  return mayBeNew(situation) && (!isOlder || own?.globalRow === saved?.globalRow);
+}
+
+function filesOfRebuilds(situation: Situation): SourceFacts[] {
   const { key, clusterId = "", options, lineage, abandoned, prepared } = situation;
   if (options.accepted?.includes(clusterId) === true || lineage.wasChosen(clusterId)) return [];
   const rebuilds = abandoned.filter(({ kind }) => kind !== "restore");
-  const file = prepared
+  return prepared
     .filter((one) => one.database === key && isPreparedBy(rebuilds, one))
-    .find((one) => options.rows?.[key]?.[one.cid ?? ""] !== 0 && !isContinued(situation, one));
+    .filter((one) => options.rows?.[key]?.[one.cid ?? ""] !== 0 && !isContinued(situation, one));
+}
+
+/** Clients may have written to the present cluster since, so the remedy has no flag that would replace a working cluster. */
+function unusedRebuild(situation: Situation): PlanFinding[] {
+  const [file] = filesOfRebuilds(situation);
   if (file === undefined) return [];
   const text = `${file.at} has a file from an unfinished or undone rebuild, which may have data that the site lacks`;
   const remedy = [
@@ -47,12 +85,10 @@ function isContinued(situation: Situation, { cid = "" }: SourceFacts): boolean {
 }
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
-function unfinishedRestore({ key, options, abandoned }: Situation): PlanFinding[] {
-  const last = (options.hosts?.records ?? [])
-    .filter((record) => record.kind === "restore" || !abandoned.includes(record))
-    .find(({ successions }) => successions.some((one) => one.database === key));
-  if (last === undefined || last.stage === "undone" || !isAbandonedRestore(last, abandoned)) return [];
-  const name = last.successions.find(({ database }) => database === key)?.source?.name;
+function unfinishedRestore(situation: Situation): PlanFinding[] {
+  const last = lastAbandonedRestore(situation);
+  if (last === undefined) return [];
+  const name = last.successions.find(({ database }) => database === situation.key)?.source?.name;
   const remedy = { text: "if you still want that data, repeat {command}", command: ovnha("restore", "FILE") };
   return [
     {
@@ -61,4 +97,11 @@ function unfinishedRestore({ key, options, abandoned }: Situation): PlanFinding[
       ...advised(remedy),
     },
   ];
+}
+
+function lastAbandonedRestore({ key, options, abandoned }: Situation): PlanRecord | undefined {
+  const last = (options.hosts?.records ?? [])
+    .filter((record) => record.kind === "restore" || !abandoned.includes(record))
+    .find(({ successions }) => successions.some((one) => one.database === key));
+  return last !== undefined && last.stage !== "undone" && isAbandonedRestore(last, abandoned) ? last : undefined;
 }

@@ -72,6 +72,8 @@ export class SiteFiles {
     }
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
       await this.#readRivals(situation, survey.hosts);
+    for (const { backup: path } of Object.values(survey.kept ?? {}))
+      if (path !== undefined) await this.#addBackup(path, () => readBackup({ path }, this.#signal));
     // The rivals may have shown that the site's own cluster is another one.
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
       if (mayNeedSource(situation) || isBeingReplaced(situation)) await this.#readSources(situation, survey.hosts);

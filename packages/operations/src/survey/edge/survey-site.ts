@@ -35,6 +35,8 @@ export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "data
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Returns how many samples, a second apart, are needed to be sure of what the survey shows so far. Default: one. */
   readonly samplesFor?: ((survey: Survey) => number) | undefined;
+  /** Adds the facts that settle which data is the site's. `readFiles` then adds the files that this data may need. */
+  readonly settle?: ((survey: Survey, readFiles: (survey: Survey) => Promise<Survey>) => Promise<Survey>) | undefined;
 }
 
 /** Findings need three samples. Reading a disk costs far more than asking a server, so only every third sample reads them. */
@@ -68,7 +70,8 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
     const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
     const accepted = [...(options.accepted ?? []), ...(await acceptedInBackups(site))];
     history = withSharedIdentity(history, observation, hosts.records, accepted);
-    const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
+    const found = await files.add({ observation, history, hosts, accepted });
+    const survey = await withNorthdPast(places, (await options.settle?.(found, (more) => files.add(more))) ?? found);
     return number >= (samplesFor?.(survey) ?? 1)
       ? withRestoreFacts(site, await withIdentifiedSources(site, await withNorthbounds(places, survey), options))
       : undefined;

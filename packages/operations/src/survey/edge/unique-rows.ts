@@ -1,54 +1,59 @@
-/** Compares a Northbound cluster with the other side of a question: a backup, or a second cluster. */
-import { namesIn } from "@ovnha/backup/internal";
-import type { Site } from "@ovnha/cluster/internal/core";
-import { clustersOf } from "../clusters.ts";
-import { newestFirst, type Server } from "../server.ts";
-import { situationsOf } from "../situation.ts";
+/** Compares the Northbound rows of the sides of a question. */
+import { rowsIn } from "@ovnha/backup/internal";
+import { HERE } from "@ovnha/cluster/internal/core";
+import type { Side } from "../sides.ts";
 import type { RowSample, Survey } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";
-import { placesOf } from "./places.ts";
+import type { Places } from "./places.ts";
 
 const EXAMPLES_MAX = 5;
+/** Each side costs a whole read of its file. */
+const SIDES_MAX = 6;
 
-/**
- * Returns the rows that only one side has. The sides are the two clusters on the members, or else their only one and a backup:
- * `backupPath`, or that of the site's cluster. Nothing is returned if a side cannot be read. Rows are matched by table and name,
- * because a controller that refills a database gives them new UUIDs.
- */
-export async function readUniqueRows(
-  site: Site,
-  survey: Survey,
-  backupPath: string | undefined,
-  signal: AbortSignal | undefined,
-): Promise<Pick<Survey, "uniqueRows" | "uniqueRowsByCluster">> {
-  const north = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
-  const [first, second, third] = clustersOf(north?.servers ?? []);
-  const backup =
-    backupPath ??
-    survey.backups?.find(
-      ({ database, cid, problems }) =>
-        database === "nb" && cid === north?.clusterId && cid !== first?.[0] && problems.length === 0,
-    )?.path;
-  if (first === undefined || third !== undefined || (second ?? backup) === undefined) return {};
+type Names = ReadonlySet<string>;
+export type RowComparison = Pick<Survey, "uniqueRows" | "comparedRows">;
 
-  const namesOn = async (servers: readonly Server[]): Promise<Set<string> | undefined> => {
-    const [server] = servers.filter(({ flaw }) => flaw === undefined).sort(newestFirst);
-    if (server?.file === undefined) return undefined;
-    const host = placesOf(site, undefined, signal).host(server.name);
-    return await withMemberFile(host, server.file.path, server.file.sizeBytes ?? 0, (file) => namesIn(file, signal));
-  };
-  const one = await namesOn(first[1]).catch(() => undefined);
-  const other = one && (await (second ? namesOn(second[1]) : namesIn(backup ?? "", signal)).catch(() => undefined));
-  signal?.throwIfAborted();
-  if (one === undefined || other === undefined) return {};
-  const [onlyInOne, onlyInOther] = [difference(one, other), difference(other, one)];
-  return second === undefined
-    ? { uniqueRows: { backup: backup ?? "", inCluster: onlyInOne, inBackup: onlyInOther } }
-    : { uniqueRowsByCluster: { [first[0]]: onlyInOne, [second[0]]: onlyInOther } };
+/** Compares sides, and reads each file once. Rows are matched by table and name, because a refill gives them new UUIDs. */
+export class RowComparer {
+  readonly #places: Places;
+  readonly #names = new Map<string, Names | undefined>();
+
+  constructor(places: Places) {
+    this.#places = places;
+  }
+
+  /** A side that cannot be read is left out. */
+  async compare(sides: readonly Side[]): Promise<RowComparison> {
+    const read = new Map<string, Names>();
+    for (const side of sides.slice(0, SIDES_MAX)) {
+      const names = await this.#read(side);
+      if (names !== undefined) read.set(side.id, names);
+    }
+    const against = (names: Names): Record<string, RowSample> =>
+      Object.fromEntries(
+        [...read].flatMap(([id, others]) => (others === names ? [] : [[id, difference(names, others)]])),
+      );
+    return {
+      uniqueRows: Object.fromEntries([...read].map(([id, names]) => [id, against(names)])),
+      comparedRows: Object.fromEntries([...read].map(([id, { size }]) => [id, size])),
+    };
+  }
+
+  async #read({ at, path, sizeBytes }: Side): Promise<Names | undefined> {
+    const place = `${at}:${path}`;
+    if (!this.#names.has(place)) {
+      const host = this.#places.host(at);
+      const read = (file: string): Promise<Names | undefined> => rowsIn(file, host.signal);
+      const reading = at === HERE ? read(path) : withMemberFile(host, path, sizeBytes, read);
+      this.#names.set(place, await reading.catch(() => undefined));
+      host.signal?.throwIfAborted();
+    }
+    return this.#names.get(place);
+  }
 }
 
-/** Returns the names that `others` lacks. */
-export function difference(names: ReadonlySet<string>, others: ReadonlySet<string>): RowSample {
+/** Returns the names that the others lack. */
+export function difference(names: Names, others: Names): RowSample {
   const unique = [...names].filter((name) => !others.has(name)).sort();
   return { count: unique.length, examples: unique.slice(0, EXAMPLES_MAX).map((name) => name.slice(0, 100)) };
 }

@@ -8,16 +8,19 @@ import { changesOf, type Decision, hasQuestion, isRebuilt } from "../../../steps
 import { placesOf } from "../../../survey/edge/places.ts";
 import { withKeptSettings } from "../../../survey/edge/server-settings.ts";
 import { SAMPLES_LEAST, type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
-import { readUniqueRows } from "../../../survey/edge/unique-rows.ts";
 import type { Survey } from "../../../survey/survey.ts";
 import { restoredBackup } from "../continuous.ts";
 import { decide } from "../decide.ts";
 import type { RecoveryFacts } from "../plan.ts";
+import { questionSettler } from "./settle-question.ts";
 
 /** Samples are a second apart. A server or ovn-northd connects again within 8 s, and a join is stuck after 10 s. */
 const SAMPLES = { links: 12, most: 21 };
 
-type Options = Pick<SiteSurveyOptions, "databases" | "workFolder" | "signal" | "history" | "accepted" | "records">;
+type Options = Pick<SiteSurveyOptions, "databases" | "workFolder" | "signal" | "history" | "accepted" | "records"> & {
+  /** The `keep` of the answer that the operator has chosen from an earlier plan's `choice`. */
+  readonly keep?: readonly string[] | undefined;
+};
 
 /**
  * Observes all members several times, reads their files, and looks for other files if a database may need them. A host that
@@ -26,19 +29,17 @@ type Options = Pick<SiteSurveyOptions, "databases" | "workFolder" | "signal" | "
 export async function surveyRecovery(site: Site, options: Options = {}): Promise<RecoveryFacts> {
   checkOptions("surveyRecovery", options);
   const [survey, otherDatabases] = await Promise.all([surveyForRepair(site, options), sampleOthers(site, options)]);
-  const north = decide(site, survey.observation, survey).find(({ key }) => key === "nb");
-  const backup = north?.report.backupInQuestion;
-  const needsChoice = backup !== undefined || (north !== undefined && hasQuestion(north, "SECOND_CLUSTER"));
-  return {
-    ...survey,
-    otherDatabases,
-    ...(needsChoice && (await readUniqueRows(site, survey, backup, options.signal))),
-  };
+  return { ...survey, otherDatabases };
 }
 
 /** Like {@link surveyRecovery}, without the facts that only an operator can act on. They must not delay or block a keeper. */
 export async function surveyForRepair(site: Site, options: Options): Promise<RecoveryFacts> {
-  const survey = await surveySite(site, { ...options, hostsOnly: true, samplesFor: (now) => samplesFor(site, now) });
+  const survey = await surveySite(site, {
+    ...options,
+    hostsOnly: true,
+    samplesFor: (now) => samplesFor(site, now),
+    settle: questionSettler(site, options.keep ?? [], options.signal),
+  });
   return await withCurrentSettings(site, survey, options.signal);
 }
 

@@ -1,0 +1,131 @@
+/** The question of which data is the site's: its sides, and for each one the answer that keeps it. */
+import { baseName, HERE } from "@ovnha/cluster/internal/core";
+import { advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
+import { plural } from "@ovnha/client/util/plural";
+import {
+  type DataAnswer,
+  type DataChoice,
+  type Decision,
+  hasQuestion,
+  isInDoubt,
+  type Question,
+} from "../../steps/decision.ts";
+import { clustersOf, hasLeader } from "../../survey/clusters.ts";
+import { namesOf } from "../../survey/server.ts";
+import { type Side, sidesOf } from "../../survey/sides.ts";
+import type { Situation } from "../../survey/situation.ts";
+import { timeText } from "./time-text.ts";
+import { contendingFiles } from "./unused-files.ts";
+
+/** Backups of the two databases belong together if their times differ by less than this, in ms. */
+const PAIR_MS = 3_600_000;
+
+/**
+ * Adds the sides and the answers to the decisions that have a question about the site's data. `situations` are those of the
+ * decisions, Northbound first. The operator is asked once, so each answer about Northbound also names the Southbound that goes with it.
+ */
+export function withAnswers(situations: readonly Situation[], decisions: readonly Decision[]): Decision[] {
+  const sides = situations.map((situation, at) => sidesInQuestion(situation, decisions[at]?.outcome.questions ?? []));
+  // Southbound is not asked about while it is open what becomes of Northbound.
+  const firstOpen = decisions.findIndex((decision, at) => isUnsettled(decision) || (sides[at]?.length ?? 0) > 1);
+  const askedAt = (sides[firstOpen]?.length ?? 0) > 1 ? firstOpen : -1;
+  const [asked, south] = askedAt < 0 ? [] : situations.slice(askedAt);
+  if (asked === undefined) return decisions.map((decision, at) => ({ ...decision, sides: sides[at] }));
+
+  const partners = south === undefined ? [] : allSides(south, sides[askedAt + 1] ?? []);
+  const answers = (sides[askedAt] ?? [])
+    .map((side, _at, all) => answerFor(asked, side, all, south && partnerOf(side, south, partners)))
+    .sort((a, b) => a.lostRows - b.lostRows || (b.lastWriteMs ?? 0) - (a.lastWriteMs ?? 0));
+  const choice = { database: asked.database, answers };
+  return decisions.map((decision, at) => {
+    if (at < askedAt) return decision;
+    const questions = decision.outcome.questions.map((one) => (one.rivals ? withRemedy(one, choice) : one));
+    const outcome = { ...decision.outcome, questions };
+    return at === askedAt
+      ? { ...decision, outcome, sides: sides[at], report: { ...decision.report, choice } }
+      : { ...decision, outcome, sides: partners };
+  });
+}
+
+/** Returns the word that `--keep` takes for a side. */
+export function nameOf({ id, kept }: Side): string {
+  return kept.source === undefined ? id.slice(0, 8) : baseName(id);
+}
+
+function isUnsettled(decision: Decision): boolean {
+  return isInDoubt(decision) || decision.outcome.kind === "needs-operator" || hasQuestion(decision, "NOT_THE_MEMBER");
+}
+
+function sidesInQuestion(situation: Situation, questions: readonly Question[]): Side[] {
+  const rivals = questions.flatMap(({ rivals = [] }) => rivals);
+  return rivals.length === 0
+    ? []
+    : sidesOf(situation, [situation.clusterId ?? [], rivals, situation.alternatives].flat());
+}
+
+function allSides(situation: Situation, inQuestion: readonly Side[]): Side[] {
+  const { key, clusterId, servers, options } = situation;
+  const backedUp = (options.clusterBackups?.[key] ?? []).map((summary) => summary.clusterId);
+  const unused = contendingFiles(situation).flatMap(({ cid }) => cid ?? []);
+  const ids = [clusterId ?? [], inQuestion.map(({ id }) => id), [...clustersOf(servers).keys()], backedUp, unused];
+  return sidesOf(situation, ids.flat());
+}
+
+/** Returns the Southbound on the same members, or in the same set of backups. Otherwise, Southbound keeps its own choice. */
+function partnerOf(north: Side, { clusterId }: Situation, sides: readonly Side[]): Side | undefined {
+  if (sides.length < 2) return undefined;
+  const isAlike = ({ kept }: Side): boolean => (kept.source === undefined) === (north.kept.source === undefined);
+  const shared = ({ servers }: Side): number =>
+    servers.filter(({ name }) => north.servers.some((server) => server.name === name)).length;
+  const apartMs = ({ lastWriteMs = Number.NaN }: Side): number =>
+    Math.abs(lastWriteMs - (north.lastWriteMs ?? Number.NaN));
+  const onMembers = sides.filter((side) => shared(side) > 0);
+  const saved = sides.filter((side) => north.servers.length + side.servers.length === 0 && apartMs(side) < PAIR_MS);
+  const [best] = [
+    ...onMembers.toSorted((a, b) => shared(b) - shared(a) || Number(isAlike(b)) - Number(isAlike(a))),
+    ...saved.toSorted((a, b) => apartMs(a) - apartMs(b)),
+  ];
+  return best ?? sides.find(({ id }) => id === clusterId) ?? sides[0];
+}
+
+function answerFor(situation: Situation, side: Side, all: readonly Side[], partner: Side | undefined): DataAnswer {
+  const { uniqueRows, clusters } = situation.options;
+  const losses = all
+    .filter((other) => other !== side)
+    .map((other) => ({ from: nameOf(other), rows: other.rows, unique: uniqueRows?.[other.id]?.[side.id] }));
+  const {
+    began,
+    bornMs,
+    lastWriteMs = side.lastWriteMs,
+  } = (side.servers.length > 0 && side.kept.source === undefined && clusters?.[situation.key]?.[side.id]) || {};
+  const isNew = began === "empty" && bornMs !== undefined && side.servers.length > 0;
+  return {
+    keep: [side, partner ?? []].flat().map(nameOf),
+    place: placeOf(side),
+    rows: side.rows,
+    lastWriteMs,
+    beganEmptyMs: isNew ? bornMs : undefined,
+    lostRows: losses.reduce((sum, { rows = 0, unique }) => sum + (unique?.count ?? rows), 0),
+    losses: losses.map(({ from, unique }) => ({ from, ...unique })),
+  };
+}
+
+function placeOf({ kept, servers, at, path }: Side): string {
+  const cluster = `cluster ${kept.clusterId.slice(0, 8)}`;
+  if (servers.length === 0)
+    return at === HERE ? `the backup ${baseName(path)}` : `a file of ${cluster} that a repair has left on ${at}`;
+  if (kept.source !== undefined) return `the file of ${cluster} on ${at}`;
+  return `${cluster}, ${hasLeader(servers) ? "in service" : "without a leader"} on ${namesOf(servers)}`;
+}
+
+function withRemedy(question: Question, { answers }: DataChoice): Question {
+  const advice = answers.map(({ keep, place, rows, lastWriteMs }, at) => {
+    const size = rows === undefined ? "its data" : plural(rows, "row");
+    const data = `${place} (${size}${lastWriteMs === undefined ? "" : ` as of ${timeText(lastWriteMs)}`})`;
+    return {
+      text: `${at === 0 ? "to" : "To"} keep ${data}, run {command}`,
+      command: ovnha("recover", ...keep.flatMap((name) => ["--keep", name])),
+    };
+  });
+  return { ...question, ...advised(joinSentences(...advice)) };
+}

@@ -1,0 +1,115 @@
+/** The sides of the question of which data is the site's. Each is the best file of a cluster, or one file that is ahead of its own. */
+import { HERE, majorityOf } from "@ovnha/cluster/internal/core";
+import { clustersOf, hasLeader } from "./clusters.ts";
+import type { SourceFacts } from "./facts.ts";
+import { savedFiles } from "./file-evidence.ts";
+import { newestFirst, type Server, STANDALONE } from "./server.ts";
+import type { Situation } from "./situation.ts";
+import type { KeptData } from "./survey.ts";
+
+export type Side = {
+  /** A cluster ID, a backup's path, or a member's file such as `nb:m3`. */
+  readonly id: string;
+  readonly kept: KeptData;
+  /** The members whose database files have this data. */
+  readonly servers: readonly Server[];
+  /** The member that has the best file, or `HERE` for a backup. */
+  readonly at: string;
+  readonly path: string;
+  readonly sizeBytes: number;
+  /** The rows that clients have stored. */
+  readonly rows: number | undefined;
+  /** For a backup, the time at which it was taken. In ms since 1970. */
+  readonly lastWriteMs: number | undefined;
+};
+
+/** Returns the ID of the side that consists of one member's file. */
+export function memberSide({ key }: Situation, { name }: Server): string {
+  return `${key}:${name}`;
+}
+
+/** Returns the sides with these IDs. Those without a usable file are left out, and so are repetitions. */
+export function sidesOf(situation: Situation, ids: readonly string[]): Side[] {
+  const sides = ids.flatMap(
+    (id) => memberFile(situation, id) ?? singleBackup(situation, id) ?? bestOfCluster(situation, id, ids) ?? [],
+  );
+  return sides
+    .filter((side) => side === sides.find(({ at, path }) => at === side.at && path === side.path))
+    .map((side) => ({ ...side, rows: situation.options.comparedRows?.[side.id] ?? side.rows }));
+}
+
+function memberFile(situation: Situation, id: string): Side | undefined {
+  const server = situation.servers.find((one) => memberSide(situation, one) === id && isUsable(one));
+  if (server?.clusterId === undefined) return undefined;
+  return { ...onMembers([server]), id, kept: { clusterId: server.clusterId, source: server.name }, rows: undefined };
+}
+
+function singleBackup({ key, options }: Situation, path: string): Side | undefined {
+  const read = options.backups?.find((backup) => backup.path === path);
+  const continuity = options.continuity?.[key];
+  const recent = (options.clusterBackups?.[key] ?? []).flatMap((summary) => summary.recent ?? []);
+  const listed = [...recent, ...(continuity?.answer === "no" ? [continuity.backup] : [])].find(
+    (one) => one.path === path,
+  );
+  const clusterId = read?.cid ?? listed?.clusterId;
+  if (clusterId === undefined) return undefined;
+  const file = { at: HERE, path, sizeBytes: 0, lastWriteMs: read?.takenMs ?? listed?.endMs };
+  return { ...file, id: path, kept: { clusterId, backup: path, source: path }, servers: [], rows: undefined };
+}
+
+/** `others` are the IDs of all sides. A member whose file is a side of its own does not speak for its cluster. */
+function bestOfCluster(situation: Situation, id: string, others: readonly string[]): Side | undefined {
+  const { key, options, servers, lineage } = situation;
+  if (id.startsWith(STANDALONE)) return undefined;
+  const usable = (clustersOf(servers).get(id) ?? []).filter(
+    (server) => isUsable(server) && !others.includes(memberSide(situation, server)),
+  );
+  if (usable.length > 0 && !isOutrun(situation, id, usable))
+    return { ...onMembers(usable), id, kept: { clusterId: id }, rows: options.rows?.[key]?.[id] };
+  // A rebuilt cluster may have been lost before its first backup.
+  const [saved] = lineage
+    .upTo(id)
+    .toReversed()
+    .flatMap((each) => bestSavedFile(situation, each) ?? []);
+  return saved && { ...saved, id, kept: { clusterId: id, ...(saved.at === HERE && { backup: saved.path }) } };
+}
+
+/** Too few files for a quorum are rebuilt, and a rebuild prefers a backup that has more log entries. */
+function isOutrun({ key, options }: Situation, id: string, servers: readonly Server[]): boolean {
+  const { recent = [] } = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === id) ?? {};
+  const read = savedFiles(key, options).filter(({ cid, problems }) => cid === id && problems.length === 0);
+  const lastIndex = Math.max(...servers.map(({ log }) => log.index));
+  const isMinority = servers.length < majorityOf(Math.max(...servers.map(({ listed }) => listed.length)));
+  return isMinority && [...recent, ...read].some(({ index = 0 }) => index > lastIndex);
+}
+
+type SideFile = Pick<Side, "servers" | "at" | "path" | "sizeBytes" | "lastWriteMs">;
+
+function onMembers(servers: readonly Server[]): SideFile {
+  const [newest] = servers.toSorted((a, b) => Number(hasLeader([b])) - Number(hasLeader([a])) || newestFirst(a, b));
+  const { path = "", sizeBytes = 0, lastWriteMs } = newest?.file ?? {};
+  return { servers, at: newest?.name ?? "", path, sizeBytes, lastWriteMs };
+}
+
+function bestSavedFile(
+  { key, options, prepared, lineage }: Situation,
+  id: string,
+): (SideFile & Pick<Side, "rows">) | undefined {
+  const summary = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === id);
+  const listed = summary && { at: HERE, path: summary.path, sizeBytes: 0, takenMs: summary.lastMs };
+  const read = [...savedFiles(key, options), ...prepared].filter(
+    (file) => file.cid === id || (file.at !== HERE && lineage.sourceOfUnused(file)?.clusterId === id),
+  );
+  const candidates: Pick<SourceFacts, "at" | "path" | "sizeBytes" | "takenMs">[] = [
+    ...read.filter(({ problems }) => problems.length === 0),
+    ...(listed === undefined || read.some(({ at }) => at === HERE) ? [] : [listed]),
+  ];
+  const [best] = candidates.toSorted((a, b) => b.takenMs - a.takenMs);
+  if (best === undefined) return undefined;
+  const rows = options.rows?.[key]?.[id] ?? summary?.clientRows;
+  return { servers: [], at: best.at, path: best.path, sizeBytes: best.sizeBytes, lastWriteMs: best.takenMs, rows };
+}
+
+function isUsable({ file, flaw }: Server): boolean {
+  return flaw === undefined && file?.format === "clustered";
+}
