@@ -26,7 +26,6 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "SOURCE_LEFT",
   "SOURCE_CLUSTER",
   "SOURCE_SMALLER",
-  "SOURCE_UNCOMMITTED",
   "SOURCE_BEHIND",
   "SOURCE_ENDS_EARLY",
   "PAIR_APART",
@@ -172,24 +171,16 @@ function judgeSource(source: SourceFacts, findings: Findings, options: RestoreOp
       `${path} belongs to a server that has left the cluster, so the other members may have newer data`,
       "use another member's database file",
     );
-  if (source.uncommitted > 0) judgeUncommitted(source, findings, includeUncommitted);
-}
-
-/** A crash loses the commit mark more easily than the entry, so leaving such entries out can lose acknowledged writes. */
-function judgeUncommitted({ path, uncommitted }: SourceFacts, findings: Findings, isIncluded: boolean): void {
-  const text = `${path} ends with ${plural(uncommitted, "log entry", "log entries")} not marked as committed`;
-  if (isIncluded)
+  if (source.uncommitted > 0)
     findings.warn(
       "SOURCE_UNCOMMITTED",
-      `${text}. Such entries will be restored, because clients may have been told that the writes succeeded`,
-      "check whether another member's database file has more entries (`ovnha file rank`). " +
-        "To leave out uncommitted entries, add --committed-only",
-    );
-  else
-    findings.refuse(
-      "SOURCE_UNCOMMITTED",
-      `${text}. Such entries will be left out, although clients may have been told that the writes succeeded`,
-      "to keep them, omit --committed-only",
+      `${path} ends with ${plural(source.uncommitted, "log entry", "log entries")} not marked as committed. ` +
+        "Such entries will be " +
+        `${includeUncommitted ? "restored, because clients may have been told that the writes succeeded" : "left out"}`,
+      includeUncommitted
+        ? "check whether another member's database file has more entries (`ovnha file rank`). " +
+            "To leave out uncommitted entries, add --committed-only"
+        : "make sure that no client was told that these writes succeeded. To check, compare the members' files with `ovnha file rank`",
     );
 }
 

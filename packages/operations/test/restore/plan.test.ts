@@ -210,13 +210,6 @@ describe("the plan for a lost cluster", () => {
         expect(isRefused(planRestore(makeSite(), facts, { accept: [code] }))).toBe(false);
   });
 
-  test("entries that may have been acknowledged are left out only if that loss is accepted", () => {
-    const facts = makeFacts(undefined, changed({ uncommitted: 3 }));
-    const options = { includeUncommitted: false };
-    expect(codes(planRestore(makeSite(), facts, options))).toEqual(["refuse SOURCE_UNCOMMITTED"]);
-    expect(isRefused(planRestore(makeSite(), facts, { ...options, accept: ["SOURCE_UNCOMMITTED"] }))).toBe(false);
-  });
-
   const rows = (more: Record<string, number>): RowReference[] => [
     { database: "nb", what: "n1's file", rows: { NB_Global: 1, ...more } },
     { database: "sb", what: "another database", rows: { Chassis: 1_000_000 } },

@@ -15,10 +15,7 @@ export const MEMBER_FILES: Group = {
     { name: "cp", command: "ovnha restore node1/ovnnb_db.db node1/ovnsb_db.db --yes", databases: BOTH },
     { name: "cp -p from another member, as a directory", command: "ovnha restore preserved --yes", databases: BOTH },
     { name: "cp after a compaction", command: "ovnha restore compacted/ovnnb_db.db --yes" },
-    {
-      name: "cp, with --committed-only",
-      command: "ovnha restore node1/ovnnb_db.db --committed-only --accept source-uncommitted --yes",
-    },
+    { name: "cp, with --committed-only", command: "ovnha restore node1/ovnnb_db.db --committed-only --yes" },
     {
       name: "cp, over a newly bootstrapped cluster",
       command: "ovnha restore node1/ovnnb_db.db --accept still-alive --accept source-cluster --yes",
