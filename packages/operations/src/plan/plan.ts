@@ -55,6 +55,8 @@ export interface Plan {
   readonly givesUp?: Readonly<Record<string, readonly string[]>>;
   /** The ids of those among them that were found to be born from wiped disks, and small. */
   readonly accidental?: readonly string[];
+  /** The databases that go back to a file which the operator has chosen over the other files of its cluster, as in a restore. */
+  readonly chosen?: readonly string[];
   /** The schema names of the databases that it restores as standalone. */
   readonly standalone?: readonly string[];
   /** The schema version that each new database should have, by schema name. `Result.oldSchemas` lists those that do not. */

@@ -30,6 +30,8 @@ export interface Succession {
   /** Of a new cluster: its first log index, and the file that it was made from. */
   readonly index?: number | undefined;
   readonly source?: Source | undefined;
+  /** See `Plan.chosen`. */
+  readonly isChosen?: boolean | undefined;
 }
 
 interface Source {
@@ -116,6 +118,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
       to: clusterId,
       index: index.optional(),
       source: sourceSchema.optional(),
+      isChosen: z.boolean().optional(),
     }),
   ),
   ran: z.array(z.string()),
@@ -197,7 +200,7 @@ const NAME_LENGTH_MAX = 300;
 
 /** Returns which cluster the plan puts in the place of which others. Undefined if the members keep what they have. */
 export function successionOf(
-  { kind, steps, clusterIds, givesUp }: Plan,
+  { kind, steps, clusterIds, givesUp, chosen }: Plan,
   key: DatabaseKey,
   facts?: PlanState["facts"],
 ): Succession | undefined {
@@ -226,6 +229,7 @@ export function successionOf(
     to,
     index: made?.finished?.index,
     source: { name: name.slice(-NAME_LENGTH_MAX), clusterId: expect.clusterId, index: expect.index, ...last },
+    ...(chosen?.includes(database) === true && { isChosen: true }),
   };
 }
 

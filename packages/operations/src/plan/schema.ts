@@ -236,6 +236,7 @@ const plan = z.looseObject({
   clusterIds: z.record(text, text).optional(),
   givesUp: z.record(text, z.array(text)).optional(),
   accidental: z.array(text).optional(),
+  chosen: z.array(text).optional(),
   standalone: z.array(text).optional(),
   schemaVersions: z.record(text, text).optional(),
   supersedes: z.array(text).optional(),

@@ -73,7 +73,9 @@ export function copyOf(
   const backups = backupsOf(situation, id);
   const facts = options.clusters?.[key]?.[id];
   const isInFiles = servers.length > 0;
-  const lastWriteMs = isInFiles ? (facts?.lastWriteMs ?? lastWriteOn(servers) ?? facts?.bornMs) : backups?.lastMs;
+  const isBeginningKnown = isInFiles && facts?.began !== "unknown";
+  const inFilesMs = facts?.lastWriteMs ?? lastWriteOn(servers) ?? (isBeginningKnown ? facts?.bornMs : undefined);
+  const lastWriteMs = isInFiles ? inFilesMs : backups?.lastMs;
   return {
     clusterId: id,
     servers,
@@ -81,7 +83,7 @@ export function copyOf(
     isOnSourceLine: isOnLineOf(situation, source, id, nowMs),
     isDisputed: false,
     beganWithRows: clusterOf(situation, id, nowMs).beganWithRows === true,
-    isBeginningKnown: isInFiles && facts?.began !== "unknown",
+    isBeginningKnown,
     firstWriteMs: isInFiles ? facts?.bornMs : backups?.firstMs,
     lastWriteMs,
     clientRows: options.rows?.[key]?.[id] ?? backups?.clientRows,

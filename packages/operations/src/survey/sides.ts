@@ -40,7 +40,8 @@ export function sidesOf(situation: Situation, ids: readonly string[]): Side[] {
 
 function memberFile(situation: Situation, id: string): Side | undefined {
   const server = situation.servers.find((one) => memberSide(situation, one) === id && isUsable(one));
-  if (server?.clusterId === undefined) return undefined;
+  // A running server may have its last entries only in its memory.
+  if (server?.clusterId === undefined || server.state === "answers") return undefined;
   return { ...onMembers([server]), id, kept: { clusterId: server.clusterId, source: server.name }, rows: undefined };
 }
 
@@ -71,7 +72,15 @@ function bestOfCluster(situation: Situation, id: string, others: readonly string
     .upTo(id)
     .toReversed()
     .flatMap((each) => bestSavedFile(situation, each) ?? []);
-  return saved && { ...saved, id, kept: { clusterId: id, ...(saved.at === HERE && { backup: saved.path }) } };
+  // A comparison with that file says nothing about the cluster's damaged files, so it must not run under the cluster's ID.
+  const isDamaged = usable.length === 0 && clustersOf(servers).has(id);
+  return (
+    saved && {
+      ...saved,
+      id: isDamaged ? saved.path : id,
+      kept: { clusterId: id, ...(saved.at === HERE && { backup: saved.path }) },
+    }
+  );
 }
 
 /** Too few files for a quorum are rebuilt, and a rebuild prefers a backup that has more log entries. */

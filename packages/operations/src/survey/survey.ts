@@ -80,6 +80,8 @@ export type KeptData = {
   readonly source?: string | undefined;
   /** The clusters on the members that belong to this site, even if they share no member with the kept one. */
   readonly related?: readonly string[] | undefined;
+  /** The IDs of the rivals that the question could not show, such as a damaged file. The answer does not cover their loss. */
+  readonly unshown?: readonly string[] | undefined;
 };
 
 export interface Survey {

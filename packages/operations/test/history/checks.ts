@@ -124,7 +124,7 @@ export class Checks {
     );
   }
 
-  /** The operator has chosen the source of a restore, so only the members' files of other clusters count. */
+  /** The operator has chosen the source of a restore, so only the members' files count. */
   async #restore(machine: Machine): Promise<void> {
     const newest = DATABASE_KEYS.flatMap((key) => this.#backups.periodic(key).at(-1) ?? []);
     if (newest.length === 0) return;
@@ -143,8 +143,7 @@ export class Checks {
       const { kept, removed, isRebuilt } = outcomes[key];
       const copies = this.#visible(key);
       const choice = { world: this.#world, key, kept, discardedNorthbound };
-      const isRollback = ({ clusterId }: Copy): boolean => command === "restore" && clusterId === kept?.clusterId;
-      const losses = forbiddenLosses(choice, settles(key) ? copies : removed.filter((copy) => !isRollback(copy)));
+      const losses = forbiddenLosses(choice, settles(key) ? copies : removed);
       const loss = losses.find(({ copy }) => copy.kind === "in use") ?? losses[0];
       if (loss === undefined) continue;
       const { copy, batches } = loss;

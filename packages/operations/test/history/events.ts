@@ -63,7 +63,7 @@ export type Event =
   | { readonly type: "restore"; readonly source: SourceName; readonly until: Progress }
   | { readonly type: "recover"; readonly until: Progress }
   /** The operator runs `recover`, and gives its first or its last answer. */
-  | { readonly type: "answer"; readonly which: "first" | "last" }
+  | { readonly type: "answer"; readonly which: "first" | "last"; readonly until: Progress }
   | { readonly type: "undo" }
   | { readonly type: "put old files back" };
 

@@ -101,6 +101,14 @@ export const EXAMPLES: Readonly<Record<string, History>> = {
     [write(20), wipe([2, 3]), recover("the end"), { type: "undo" }],
     [{ type: "wipe", members: [1, 2], databases: BOTH, keepsLockFiles: true }, bootstrap()],
   ),
+  "a restore of a foreign dump dies before its first rename, and all database files are removed": history(
+    [write(20), backup, restore("foreign", "the start of the move")],
+    [{ type: "wipe", members: ALL, databases: BOTH, keepsLockFiles: true }],
+  ),
+  "an answer for the backup of a rolled-back cluster is interrupted after its first rename": history(
+    [write(20), snapshot, write(30), backup, hours(1)],
+    [wipe(ALL), returnDisks(1, 2, 3), write(60), { type: "answer", which: "last", until: "the first rename" }],
+  ),
 
   "control: two members of a site without ovnha are wiped": {
     ...history([write(40), compact(), days(60), write(10)], [wipe([1, 2]), bootstrap(), write(1, ["nb"])]),

@@ -69,7 +69,6 @@ const use = inOrder(
   maybe(backup, 30),
   maybe(doctor, 25),
 );
-const answer = event("answer", { which: oneOf("first", "last") });
 
 const fault = inOrder(
   maybe(event("set clocks", { offsetMs: oneOf(-365 * DAY_MS, 365 * DAY_MS, -2 * HOUR_MS) }), 8),
@@ -92,6 +91,10 @@ const reinstallation = inOrder(
   maybe(event("accept clusters")),
 );
 const progress = fc.oneof(fc.constant<Progress>("the end"), oneOf(...PROGRESS), oneOf(...PROGRESS));
+const answer = event("answer", {
+  which: oneOf("first", "last"),
+  until: fc.oneof(oneOf<Progress>("the end"), progress),
+});
 const afterPlan = weighted(
   [3, fc.constant([])],
   [4, event("start servers")],

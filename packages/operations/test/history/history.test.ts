@@ -24,7 +24,7 @@ const EVENTS = [
   ...["accept clusters", "lose saved state", "manual restore", "undo", "put old files back"],
   ...PROGRESS.flatMap((progress) => [`restore until ${progress}`, `recover until ${progress}`]),
   ...["delete", "convert schemas", "renew lock files", "replace member", "host down", "hosts up"],
-  ...["manual rebuild", "client restore", "answer"],
+  ...["manual rebuild", "client restore", "answer until the end", "answer until the first rename"],
   ...["no fault", "one surviving disk", "total wipe", "refill", "interrupted plan"],
 ];
 const OUTCOMES = [

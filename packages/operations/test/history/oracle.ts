@@ -35,8 +35,8 @@ export function forbiddenLosses(choice: Choice, leftBehind: readonly Copy[]): Lo
 }
 
 /**
- * The founding outage must heal without a question, so the few writes of the first day after a wipe may be lost. The copy must really
- * have begun empty, in place of other data.
+ * The founding outage must heal without a question, so the few writes of the first day after a wipe may be lost. So may those of a small
+ * second cluster that splits off from a working one. The copy must really have begun empty, in place of other data.
  */
 function hasOnlyStrayWrites({ key, discardedNorthbound }: Choice, kept: Copy, left: Copy): boolean {
   const { line, writes } = left.data;

@@ -154,7 +154,7 @@ class Player {
       case "client restore":
         return this.#restoreIntoRunning();
       case "answer":
-        return this.#answer(event.which);
+        return this.#answer(event);
       case "restore":
         return this.#restore(event);
       case "recover":
@@ -274,12 +274,12 @@ class Player {
     return this.#preferServed(DATABASE_KEYS);
   }
 
-  async #answer(which: Of<"answer">["which"]): Promise<boolean> {
+  async #answer({ which, until }: Of<"answer">): Promise<boolean> {
     const { choice } = (await this.checks.recover(this.#machine, false)).plan;
     if (choice === undefined) return this.checks.violations.length > 0;
     const answer = choice.answers.at(which === "first" ? 0 : -1)!;
-    const { kept } = await giveAnswer(this.world, this.checks, this.#machine, choice, answer);
-    return (kept !== undefined && this.#preferServed(DATABASE_KEYS)) || this.checks.violations.length > 0;
+    const { kept } = await giveAnswer(this.world, this.checks, this.#machine, choice, answer, until);
+    return kept !== undefined || this.checks.violations.length > 0;
   }
 
   #compact({ databases }: Of<"compact">): boolean {

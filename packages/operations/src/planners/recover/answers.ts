@@ -49,7 +49,7 @@ export function withAnswers(situations: readonly Situation[], decisions: readonl
 
 /** Returns the word that `--keep` takes for a side. */
 export function nameOf({ id, kept }: Side): string {
-  return kept.source === undefined ? id.slice(0, 8) : baseName(id);
+  return kept.source === undefined ? kept.clusterId.slice(0, 8) : baseName(id);
 }
 
 function isUnsettled(decision: Decision): boolean {
@@ -85,7 +85,7 @@ function partnerOf(north: Side, { clusterId }: Situation, sides: readonly Side[]
     ...onMembers.toSorted((a, b) => shared(b) - shared(a) || Number(isAlike(b)) - Number(isAlike(a))),
     ...saved.toSorted((a, b) => apartMs(a) - apartMs(b)),
   ];
-  return best ?? sides.find(({ id }) => id === clusterId) ?? sides[0];
+  return best ?? sides.find(({ kept }) => kept.clusterId === clusterId) ?? sides[0];
 }
 
 function answerFor(situation: Situation, side: Side, all: readonly Side[], partner: Side | undefined): DataAnswer {

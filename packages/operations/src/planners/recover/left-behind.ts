@@ -29,7 +29,7 @@ export function copiesOf(
     : [];
   const others = saved.filter(({ clusterId }) => !inFiles.some((copy) => copy.clusterId === clusterId));
   const leftBehind = [...inFiles, ...others].map((copy) =>
-    isAccepted(situation, flagFor(situation, copy)) ? { ...copy, isLossAccepted: true } : copy,
+    isAccepted(situation, flagFor(situation, copy), copy.clusterId) ? { ...copy, isLossAccepted: true } : copy,
   );
   return { source, sourceHasLeader: leader !== undefined, northbound, leftBehind };
 }

@@ -15,7 +15,9 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
   const missing = server.committed - sharedUntil(situation.leader?.view.seen, server.disk, lastIndex);
   if (missing <= 0) return repair;
   const loss = `${plural(missing, "committed log entry", "committed log entries")} that only ${server.name} has`;
-  if (isAccepted(situation, "NEWER_FILE")) return { ...repair, kind: "rejoin", loss };
+  const backup = server.flaw === undefined ? undefined : backupWithLostEntries(situation);
+  const rival = backup?.path ?? memberSide(situation, server);
+  if (isAccepted(situation, "NEWER_FILE", rival)) return { ...repair, kind: "rejoin", loss };
   const remedy = [howToKeep(situation, server), "To discard the extra entries instead, add --accept newer-file"];
   const question = ask(
     server,
@@ -25,10 +27,7 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
     `the Raft log has ${plural(missing, "committed entry", "committed entries")} that a repair would lose`,
     ["--accept", "newer-file"],
   );
-  // A running server may have those entries only in its memory.
-  if (server.state === "answers") return question;
-  const backup = server.flaw === undefined ? undefined : backupWithLostEntries(situation);
-  return withRival(question, backup?.path ?? memberSide(situation, server));
+  return withRival(question, rival);
 }
 
 /** Returns how to get the server's extra entries back. A backup is preferred, because it needs no copy and has been verified. */

@@ -67,7 +67,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   // The permission checks this too, together with the times.
   if (options.uniqueRows?.[clusterId]?.[situation.clusterId ?? ""]?.count === 0 && hasOwn)
     return discard("in another cluster, whose named rows the site's cluster has too", `${content} of ${what}`);
-  if (isAccepted(situation, "SECOND_CLUSTER"))
+  if (isAccepted(situation, "SECOND_CLUSTER", clusterId))
     return discard("in a second cluster (split brain)", `${content} of ${what}`);
   if (situation.consented.includes(clusterId))
     return discard("in a cluster that an operator has given up", `${content} of ${what}`);

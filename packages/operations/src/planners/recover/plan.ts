@@ -258,18 +258,22 @@ function proofsOf(context: PlanContext, decisions: readonly Decision[], { afterP
 }
 
 /** Returns which clusters a plan is about, and which it discards. */
-export function clusterFields(decisions: readonly Decision[]): Pick<Plan, "clusterIds" | "givesUp" | "accidental"> {
+export function clusterFields(
+  decisions: readonly Decision[],
+): Pick<Plan, "clusterIds" | "givesUp" | "accidental" | "chosen"> {
   const givesUp = decisions.flatMap((decision) => {
     const ids = new Set(discardOf(decision).servers.flatMap(({ clusterId }) => clusterId ?? []));
     return ids.size === 0 ? [] : [[decision.database, [...ids]] as const];
   });
   const accidental = decisions.flatMap(bootstrappedIn);
+  const chosen = decisions.filter(isRebuilt).flatMap(({ database, outcome }) => (outcome.isChosen ? database : []));
   return {
     clusterIds: Object.fromEntries(
       decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
     ),
     ...(givesUp.length === 0 ? {} : { givesUp: Object.fromEntries(givesUp) }),
     ...(accidental.length === 0 ? {} : { accidental }),
+    ...(chosen.length === 0 ? {} : { chosen }),
   };
 }
 

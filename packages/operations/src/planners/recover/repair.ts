@@ -56,9 +56,10 @@ export function withRival(repair: ManualRepair, rival: string): ManualRepair {
   return { ...repair, question: { ...repair.question, rivals: [rival] } };
 }
 
-/** Returns whether the operator has agreed to a loss: with its flag, or by choosing the data to keep. */
-export function isAccepted({ key, options }: Situation, code: "SECOND_CLUSTER" | "NEWER_FILE"): boolean {
-  return options.kept?.[key] !== undefined || options.accept?.includes(code) === true;
+/** Returns whether the operator has agreed to lose a rival: with its flag, or by choosing other data over it. */
+export function isAccepted({ key, options }: Situation, code: "SECOND_CLUSTER" | "NEWER_FILE", rival: string): boolean {
+  const kept = options.kept?.[key];
+  return (kept !== undefined && kept.unshown?.includes(rival) !== true) || options.accept?.includes(code) === true;
 }
 
 /** Returns the text of a question, such as `m1, m2: disk full`, and its parts if it is about one member. */

@@ -72,15 +72,19 @@ function chosenByOperator(
   return { source: servers.find(({ name }) => name === wanted) ?? spares.find(({ path }) => path === wanted) };
 }
 
-/** A restore goes back in time on purpose. Once it has moved the files away, the newest ones are those that were not wanted. */
+/**
+ * A restore goes back in time on purpose, and so can an answer about the site's data. Once such a plan has moved the files away, the
+ * newest ones are those that were not wanted.
+ */
 function preparedByRestore(
   { key, options }: Situation,
   spares: readonly SourceFacts[],
 ): Pick<Chosen, "source" | "restore"> | undefined {
   const records = options.hosts?.records ?? [];
   const [last] = records.filter(({ successions }) => successions.some(({ database }) => database === key));
-  if (last?.kind !== "restore" || last.stage !== "moved" || !unfinishedRecords(records).includes(last))
-    return undefined;
+  if (last?.stage !== "moved" || !unfinishedRecords(records).includes(last)) return undefined;
+  const isChosen = last.successions.some((one) => one.database === key && one.isChosen === true);
+  if (last.kind !== "restore" && !isChosen) return undefined;
   const source = spares.find(({ cid }) => last.successions.some(({ to }) => to === cid));
   return source && { source, restore: last.plan };
 }

@@ -49,7 +49,8 @@ function mayBeLost(situation: Situation, { cid = "", takenMs }: SourceFacts): bo
   const { key, servers, clusterId = "", options } = situation;
   if (!clustersOf(servers).has(clusterId)) return true;
   const { [clusterId]: own, [cid]: saved } = options.clusters?.[key] ?? {};
-  const isOlder = (own?.bornMs ?? Number.NaN) <= takenMs;
+  // A lock file can be older than its cluster.
+  const isOlder = own?.began !== "unknown" && (own?.bornMs ?? Number.NaN) <= takenMs;
   return mayBeNew(situation) && (!isOlder || own?.globalRow === saved?.globalRow);
 }
 

@@ -6,6 +6,7 @@ import { judgeOther } from "../../../survey/clusters.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import type { SiteSurveyOptions } from "../../../survey/edge/survey-site.ts";
 import { RowComparer, type RowComparison } from "../../../survey/edge/unique-rows.ts";
+import { sidesOf } from "../../../survey/sides.ts";
 import { type Situation, situationsOf } from "../../../survey/situation.ts";
 import type { Survey } from "../../../survey/survey.ts";
 import { nameOf } from "../answers.ts";
@@ -51,6 +52,11 @@ function keptBy(site: Site, survey: Survey, decisions: readonly Decision[], keep
   const continued = situations.flatMap(({ clusterId, lineage }) => (clusterId ? lineage.upTo(clusterId) : []));
   const shown = offered.map(({ side }) => side.kept.clusterId);
   const related = [...shown, ...situations.flatMap(dispensableClusters)];
+  const unshown = situations.flatMap((situation, at) =>
+    (decisions[at]?.outcome.questions ?? []).flatMap(({ rivals = [] }) =>
+      rivals.filter((id) => sidesOf(situation, [id]).length === 0),
+    ),
+  );
   const chosen = keep.flatMap((name) => {
     const match = offered.find(({ side }) => nameOf(side) === name || side.id === name);
     if (match !== undefined) return match;
@@ -61,7 +67,7 @@ function keptBy(site: Site, survey: Survey, decisions: readonly Decision[], keep
   });
   if (new Set(chosen.map(({ key }) => key)).size < chosen.length)
     throw new PlanError("ARGUMENT", "--keep names two sides of the same database", { remedy: "choose one answer" });
-  return Object.fromEntries(chosen.map(({ key, side }) => [key, { ...side.kept, related }]));
+  return Object.fromEntries(chosen.map(({ key, side }) => [key, { ...side.kept, related, unshown }]));
 }
 
 /** Returns the clusters on the members that an answer may discard without having shown them: those of this site, and empty ones. */
