@@ -76,6 +76,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function recover(site: Site, flags: Flags, terminal: Terminal): Promise<number> {
   const prepared = await prepare(site, flags, terminal);
   const { plan, state, undo, examination } = prepared;
+  // The operator has chosen the clusters that are in service, so only that answer has to be stored.
+  if (plan.isDone && prepared.clustersToAccept.length > 0)
+    return acceptShown(site, prepared.clustersToAccept, flags, terminal);
   const causes = examination.causes.filter(({ finding }) => plan.databases.includes(finding.database));
   const show = (to: Terminal): void =>
     state === undefined
@@ -94,9 +97,6 @@ async function recover(site: Site, flags: Flags, terminal: Terminal): Promise<nu
     }
     return EXIT.warning;
   }
-  // The operator has chosen the clusters that are in service, so only that answer has to be stored.
-  if (plan.isDone && prepared.clustersToAccept.length > 0)
-    return acceptShown(site, prepared.clustersToAccept, flags, terminal);
   if (flags.json !== true) show(terminal);
   const question = state === undefined ? "Run this plan?" : undo === false ? "Continue?" : "Undo the completed steps?";
   const idle = plan.blockers.length > 0 ? EXIT.warning : plan.isDone ? EXIT.good : undefined;

@@ -1,5 +1,6 @@
 /** The sides of the question of which data is the site's. Each is the best file of a cluster, or one file that is ahead of its own. */
 import { HERE, majorityOf } from "@ovnha/cluster/internal/core";
+import { clientRows } from "./client-rows.ts";
 import { clustersOf, hasLeader } from "./clusters.ts";
 import type { SourceFacts } from "./facts.ts";
 import { savedFiles } from "./file-evidence.ts";
@@ -65,8 +66,10 @@ function bestOfCluster(situation: Situation, id: string, others: readonly string
   const usable = (clustersOf(servers).get(id) ?? []).filter(
     (server) => isUsable(server) && !others.includes(memberSide(situation, server)),
   );
-  if (usable.length > 0 && !isOutrun(situation, id, usable))
-    return { ...onMembers(usable), id, kept: { clusterId: id }, rows: options.rows?.[key]?.[id] };
+  if (usable.length > 0 && !isOutrun(situation, id, usable)) {
+    const rows = options.clusters?.[key]?.[id]?.isOfBackup === true ? undefined : options.rows?.[key]?.[id];
+    return { ...onMembers(usable), id, kept: { clusterId: id }, rows };
+  }
   // A rebuilt cluster may have been lost before its first backup.
   const [saved] = lineage
     .upTo(id)
@@ -111,12 +114,22 @@ function bestSavedFile(
   );
   const candidates: Pick<SourceFacts, "at" | "path" | "sizeBytes" | "takenMs">[] = [
     ...read.filter(({ problems }) => problems.length === 0),
-    ...(listed === undefined || read.some(({ at }) => at === HERE) ? [] : [listed]),
+    ...(listed === undefined || read.some(({ path, passedOver }) => path === listed.path || passedOver?.length)
+      ? []
+      : [listed]),
   ];
   const [best] = candidates.toSorted((a, b) => b.takenMs - a.takenMs);
   if (best === undefined) return undefined;
-  const rows = options.rows?.[key]?.[id] ?? summary?.clientRows;
-  return { servers: [], at: best.at, path: best.path, sizeBytes: best.sizeBytes, lastWriteMs: best.takenMs, rows };
+  const counts = read.find((file) => file === best)?.rows;
+  const rows = best.at === HERE ? counts && clientRows(key, counts) : options.rows?.[key]?.[id];
+  return {
+    servers: [],
+    at: best.at,
+    path: best.path,
+    sizeBytes: best.sizeBytes,
+    lastWriteMs: best.takenMs,
+    rows: rows ?? summary?.clientRows,
+  };
 }
 
 function isUsable({ file, flaw }: Server): boolean {

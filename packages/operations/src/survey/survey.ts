@@ -23,6 +23,8 @@ export interface ClusterFacts {
   readonly lastWriteMs: number | undefined;
   /** Some rows that clients have stored, such as `Logical_Switch sw0`. */
   readonly written: readonly string[];
+  /** No file of the cluster was read, so these are the facts of a backup. */
+  readonly isOfBackup?: boolean | undefined;
   /** The UUID of the row in `NB_Global` or `SB_Global`. */
   readonly globalRow?: string | undefined;
 }

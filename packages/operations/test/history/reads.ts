@@ -69,7 +69,7 @@ export function mockReads(world: World, backups: Backups): Disposable {
     vi.spyOn(setAside, "handMadeOf").mockResolvedValue([]),
     vi.spyOn(source, "readSource").mockImplementation(async (path) => sourceFactsOf(backups.at(path)!, world)),
     vi
-      .spyOn(servedData, "readServedData")
+      .spyOn(servedData, "readFromServers")
       .mockImplementation(async (_servers, request) => servedDataOf(world, request)),
     vi.spyOn(liveNames, "hasNamedRowsOf").mockImplementation(async (path, _servers, running) => {
       const [saved, served] = [namesOf(backups.at(path)!.data), namesOf(quorumOf(world, running).data)];

@@ -73,7 +73,7 @@ function allSides(situation: Situation, inQuestion: readonly Side[]): Side[] {
 
 /** Returns the Southbound on the same members, or in the same set of backups. Otherwise, Southbound keeps its own choice. */
 function partnerOf(north: Side, { clusterId }: Situation, sides: readonly Side[]): Side | undefined {
-  if (sides.length < 2) return undefined;
+  if (sides.every(({ id }) => id === clusterId)) return undefined;
   const isAlike = ({ kept }: Side): boolean => (kept.source === undefined) === (north.kept.source === undefined);
   const shared = ({ servers }: Side): number =>
     servers.filter(({ name }) => north.servers.some((server) => server.name === name)).length;

@@ -36,7 +36,9 @@ export function reportOf(diagnosis: Diagnosis, outcome: Outcome): Report {
 
 /** Returns the critical findings of a database whose members need no repair. */
 export function criticalFindings(situation: Situation): Question[] {
-  return findingsOf(situation, "critical", (code) => code !== "client-port-silent");
+  const isAnswered = situation.options.kept?.[situation.key] !== undefined;
+  const isLeftOut = (code: string): boolean => code === "client-port-silent" || (isAnswered && code === "content-lost");
+  return findingsOf(situation, "critical", (code) => !isLeftOut(code));
 }
 
 function skipped({ judged, database }: Situation): Question {

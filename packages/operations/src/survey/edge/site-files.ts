@@ -214,7 +214,10 @@ export class SiteFiles {
     const { database, cid, rows = {}, takenMs } = backup;
     const totalRows = Object.values(rows).reduce((sum, count) => sum + count, 0);
     const facts: ClusterFacts = { totalRows, bornMs: undefined, began: "unknown", lastWriteMs: takenMs, written: [] };
-    this.#counted.set(`${database} ${cid}`, { rows: clientRows(database, rows), facts });
+    this.#counted.set(`${database} ${cid}`, {
+      rows: clientRows(database, rows),
+      facts: { ...facts, isOfBackup: true },
+    });
   }
 
   async #readSetAside(situation: Situation, hosts: RestoreFacts): Promise<void> {
