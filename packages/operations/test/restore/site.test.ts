@@ -89,6 +89,14 @@ describe("a source that is behind", () => {
     expect(refusals({ ...rebuiltAndDown, references }, "SOURCE_CLUSTER")).toEqual([]);
   });
 
+  test("the flag for a working Southbound does not accept the loss of Northbound's newer entries", () => {
+    const survivor = (name: string): MemberDatabaseFacts => (name === "n1" ? running(name, CID) : WIPED);
+    const facts = (sources: SourceFacts[]): RestoreFacts =>
+      makeFacts((name, key) => (key === "sb" ? running(name, CID) : survivor(name)), sources);
+    expect(refusals(facts([SOURCE, SB]), "STILL_ALIVE")).toEqual(["SOURCE_BEHIND"]);
+    expect(refusals(facts([SOURCE]), "STILL_ALIVE")).toEqual([]);
+  });
+
   test("the flag for another cluster in place does not accept the loss of a file that was set aside", () => {
     const facts = { ...rebuiltAndDown, records: [], references: aside(CID, 99) };
     expect(refusals(facts, "SOURCE_CLUSTER")).toEqual(["SOURCE_BEHIND"]);

@@ -1,5 +1,6 @@
 /** Whether the members have newer rows than the source. As in a rebuild, a later cluster ranks first, and then the log index. */
 import { plural } from "@ovnha/client/util/plural";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { hostFacts, type RestoreFacts, type RowReference, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import type { Findings } from "../findings.ts";
@@ -21,11 +22,18 @@ const REMEDY = {
  * lacks. Restoring that backup is refused, and the remedy is a recovery.
  */
 export function checkBehind(restore: Restore, findings: Findings, source: SourceFacts): void {
-  const { current, options } = restore;
-  const isRollback = source.gaps !== undefined || options.accept?.includes("STILL_ALIVE") === true;
+  const { current } = restore;
+  const isRollback = source.gaps !== undefined || isFlagFor(restore, source.database);
   const isAsked = isRollback || current[source.database].quorum !== "lost";
   if (!isAsked) checkByTime(restore, findings, source);
   checkLogs(restore, findings, source, isAsked);
+}
+
+/** The flag that a working database needs says nothing about another one, which has lost its quorum. */
+function isFlagFor({ current, databases, options }: Restore, key: DatabaseKey): boolean {
+  const needsFlag = (each: DatabaseKey): boolean =>
+    current[each].quorum !== "lost" || current[each].servers.some(({ model }) => model === "standalone");
+  return options.accept?.includes("STILL_ALIVE") === true && (needsFlag(key) || !databases.some(needsFlag));
 }
 
 /** Where the source or the member's file is standalone, there are no log indexes to compare, so the file's time decides. */
