@@ -46,7 +46,7 @@ export type { HostFile } from "./host/host-file.ts";
 export { type FileOperation, HOST_SCRIPT, IN_THE_WAY } from "./host/host-script.ts";
 export { checkPath, followLink, type PathPart, pathParts, type Trusted } from "./host/path-owner.ts";
 export { hasBucketKeys, identifyCluster, siteBucket } from "./identify/edge/identify-cluster.ts";
-export { namesIn, rowsIn } from "./identify/edge/named-rows.ts";
+export { rowsIn } from "./identify/edge/named-rows.ts";
 export { copyPathOf, problemsHidingData } from "./offsite/copies.ts";
 export { adoptBackups } from "./offsite/edge/adopt.ts";
 export { type KeyFile, readKeyFile } from "./offsite/edge/key-file.ts";

@@ -1,6 +1,6 @@
 /** What only the other packages of ovnha need. Users cannot import it. */
 export * from "./internal-core.ts";
-export { DbFile } from "./file/edge/db-file.ts";
+export { DbFile, withDbFile } from "./file/edge/db-file.ts";
 export { lockFileOf, lockState } from "./file/edge/lock.ts";
 export { Archive, archiveOf } from "./form/edge/archive.ts";
 export { contentsOf } from "./form/edge/walk.ts";

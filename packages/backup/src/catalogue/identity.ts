@@ -18,7 +18,7 @@ export type SiteRecords = {
   readonly disowned?: readonly (string | undefined)[] | undefined;
   /** The site file beside their backups shares no address with the present members. */
   readonly elsewhere?: readonly (string | undefined)[] | undefined;
-  /** The running cluster has every named row of their last good backups. */
+  /** The running cluster has every row of their last good backups. */
   readonly contained?: readonly string[] | undefined;
   /** Why a store could not be read. */
   readonly unread?: string | undefined;
@@ -31,7 +31,7 @@ const ANSWERS = {
   /** It has the same global row as the site's cluster. */
   "same-data": "yes",
   rebuilt: "yes",
-  /** It has another global row, but every named row of the site's last backup, as after `ovsdb-client restore`. */
+  /** It has another global row, but every row of the site's last backup, as after `ovsdb-client restore`. */
   "same-rows": "yes",
   /** It has verified backups, and no other data has a better claim. */
   "backed-up": "yes",

@@ -89,8 +89,8 @@ function describe({ clusterId, members, backup, rows, lastWriteMs }: ComparedDat
 function describeMissing({ missingRows }: ComparedData): string {
   if (missingRows === undefined) return "";
   const { count: total, examples } = missingRows;
-  if (total === 0) return "\n    The kept data has all of its named rows.";
-  return `\n    Loses ${count(total, "named row")}: ${examples.join(", ")}${total > examples.length ? ", …" : ""}`;
+  if (total === 0) return "\n    The kept data has all of its rows.";
+  return `\n    Loses ${count(total, "row")}: ${examples.join(", ")}${total > examples.length ? ", …" : ""}`;
 }
 
 function printRefusal(terminal: Terminal, { blockers }: AcceptancePlan, flags: Flags): void {

@@ -13,7 +13,7 @@ export type ComparedData = {
   readonly rows: number | undefined;
   /** In ms since 1970. */
   readonly lastWriteMs: number | undefined;
-  /** For Northbound: the named rows that the accepted data lacks. */
+  /** For Northbound: the rows that the accepted data lacks. */
   readonly missingRows?: RowSample | undefined;
 };
 

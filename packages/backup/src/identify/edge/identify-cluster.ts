@@ -24,7 +24,7 @@ export type IdentifyOptions = {
   readonly openBucket: (() => Bucket) | undefined;
   /** Reads the members' records. */
   readonly isSiteCluster?: ClusterCheck | undefined;
-  /** Returns whether the running cluster has every named row of a backup. It is asked only about a cluster that is in doubt. */
+  /** Returns whether the running cluster has every row of a backup. It is asked only about a cluster that is in doubt. */
   readonly hasNamedRowsOf?: ((path: string) => Promise<boolean | undefined>) | undefined;
   /** Also reads the bucket if the directories confirm the cluster. Their backups may predate the `offsite` setting. */
   readonly isThorough?: boolean | undefined;

@@ -1,11 +1,11 @@
 /** Compares a running database with a backup by the names of their rows. */
-import type { DatabaseSchema, JsonObject } from "@ovnha/client/core";
+import type { DatabaseSchema } from "@ovnha/client/core";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
-import { nameColumnOf, namesIn, rowName } from "../../identify/edge/named-rows.ts";
+import { nameColumnOf, RowNames, rowsIn } from "../../identify/edge/named-rows.ts";
 import type { Servers } from "./ask.ts";
 import { readLiveRows } from "./live-rows.ts";
 
-/** Returns whether a running database has every named row of a file. Undefined if the file has none, or a side cannot be read. */
+/** Returns whether a running database has all `RowNames` of a file. Undefined if the file has none, or a side cannot be read. */
 export async function hasNamedRowsOf(
   file: string,
   servers: Servers,
@@ -14,17 +14,15 @@ export async function hasNamedRowsOf(
 ): Promise<boolean | undefined> {
   const key = database === DATABASE_NAMES.sb ? "sb" : "nb";
   try {
-    const missing = await namesIn(file, signal, key);
-    if (missing === undefined || missing.size === 0) return undefined;
-    const onRow = (table: string, _uuid: string, row: JsonObject): void => {
-      missing.delete(rowName(table, row[nameColumnOf(key, table) ?? ""]) ?? "");
-    };
+    const saved = await rowsIn(file, signal, key);
+    if (saved === undefined || saved.size === 0) return undefined;
+    const live = new RowNames(key);
     const { row } = await readLiveRows(servers, database, {
       columns: (schema) => nameColumns(key, schema),
-      onRow,
+      onRow: (table, _uuid, columns) => live.add(table, columns),
       signal,
     });
-    return row.cid === clusterId ? missing.size === 0 : undefined;
+    return row.cid === clusterId ? live.toSet()?.isSupersetOf(saved) : undefined;
   } catch {
     signal?.throwIfAborted();
     return undefined;
@@ -35,7 +33,10 @@ function nameColumns(key: DatabaseKey, { tables }: DatabaseSchema): Map<string, 
   return new Map(
     [...tables].flatMap(([table, { columns }]): [string, string[]][] => {
       const column = nameColumnOf(key, table);
-      return column !== undefined && columns.has(column) ? [[table, [column]]] : [];
+      if (column === undefined) return [];
+      if (columns.has(column)) return [[table, [column]]];
+      // The rows are only counted, so any column will do.
+      return key === "nb" ? [[table, [...columns.keys()].slice(0, 1)]] : [];
     }),
   );
 }

@@ -82,7 +82,7 @@ describe.skipIf(realOvs() === "skip")("accept", { timeout: 240_000 }, () => {
     renameSync(`${server.file}.snapshot`, server.file);
 
     expect(await ovnha("recover", "--yes")).toMatchObject({ code: 1, out: expect.stringContaining("ovnha accept") });
-    expect(await ovnha("accept", "--yes")).toMatchObject({ code: 0, out: expect.stringContaining("200 named rows") });
+    expect(await ovnha("accept", "--yes")).toMatchObject({ code: 0, out: expect.stringContaining("Loses 200 rows") });
     expect(await guards()).toEqual([0]);
     expect(await ovnha("recover", "--yes")).toMatchObject({ code: 0 });
     expect(await ovnha("backup", "take")).toMatchObject({ code: 0 });

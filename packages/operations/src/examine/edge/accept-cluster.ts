@@ -1,6 +1,6 @@
 /** Says "this cluster is the right one", after showing what that gives up. */
 import { ClusterError } from "@ovnha/cluster/core";
-import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { advised } from "@ovnha/cluster/internal";
 import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
@@ -12,6 +12,7 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import { checkOptions } from "../../safety.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { readRecords } from "../../survey/edge/records.ts";
+import { keyOfDatabase } from "../../plan/site.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { STANDALONE } from "../../survey/server.ts";
 import type { AcceptancePlan, AcceptedDatabase } from "../acceptance-plan.ts";
@@ -95,7 +96,7 @@ async function pinnedOthers(
   if (pins === undefined) return [];
   const records = await readRecords(placesOf(site, undefined, signal));
   return selected.flatMap(({ database, kept, others }): PlanFinding[] => {
-    const [pinned, key] = [pins[database], DATABASE_KEYS.find((each) => DATABASE_NAMES[each] === database)];
+    const [pinned, key] = [pins[database], keyOfDatabase(database)];
     if (pinned === undefined) return [];
     const present = new Set([kept, ...others].flatMap(({ clusterId }) => clusterId ?? []));
     const expected = key === undefined ? pinned : new Lineage(records, key).follow(pinned, present);

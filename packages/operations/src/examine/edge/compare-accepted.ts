@@ -1,17 +1,21 @@
 /** Compares the cluster that an operator wants to accept with the other clusters on the members, and with the last backups. */
-import { namesIn, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
+import { readableEntries, rowsIn, SiteCatalogue } from "@ovnha/backup/internal";
 import type { DatabaseObservation, FileFacts } from "@ovnha/cluster/core";
-import { DATABASE_KEYS, DATABASE_NAMES, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
+import { DATABASE_NAMES, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { countDataRows } from "@ovnha/dbfile/internal";
 import type { PresentCluster, Selection } from "../../memory/acceptance.ts";
 import { withNewestFile } from "../../memory/edge/newest-file.ts";
-import { memberOf } from "../../plan/site.ts";
+import { keyOfDatabase, memberOf } from "../../plan/site.ts";
 import { commandText } from "../../plan/text.ts";
 import { difference } from "../../survey/edge/unique-rows.ts";
 import { raftMembersOf } from "../../survey/raft-members.ts";
 import type { AcceptedDatabase, ComparedData } from "../acceptance-plan.ts";
 
-type Content = { readonly rows: number; readonly dateMs: number | undefined; readonly names: Set<string> | undefined };
+type Content = {
+  readonly rows: number | undefined;
+  readonly dateMs: number | undefined;
+  readonly names: Set<string> | undefined;
+};
 type Read = { readonly data: ComparedData; readonly names: Set<string> | undefined };
 
 /** Reads one file of each side. A file that cannot be read is still listed. */
@@ -43,7 +47,7 @@ export async function compareAccepted(
 }
 
 function startCommands(site: Site, database: string, name: string): AcceptedDatabase["starts"] {
-  const key = DATABASE_KEYS.find((each) => DATABASE_NAMES[each] === database);
+  const key = keyOfDatabase(database);
   const commands = (key && memberOf(site, name)?.databases[key].start) ?? [];
   const at = site.profile.commandsAt === "member" ? name : "this machine";
   return commands.map((command) => ({ at, command: commandText(command) }));
@@ -69,9 +73,10 @@ async function readPresent(
 }
 
 async function readContent(database: string, file: string, signal: AbortSignal | undefined): Promise<Content> {
-  const { rows, dateMs } = await countDataRows(file, { signal, includeUncommitted: true, untilBad: true });
-  const names = database === DATABASE_NAMES.nb ? await namesIn(file, signal) : undefined;
-  return { rows: Object.values(rows).reduce((sum, count) => sum + count, 0), dateMs, names };
+  const { rows, dateMs, stoppedBy } = await countDataRows(file, { signal, includeUncommitted: true, untilBad: true });
+  const names = database === DATABASE_NAMES.nb ? await rowsIn(file, signal) : undefined;
+  const total = Object.values(rows).reduce((sum, count) => sum + count, 0);
+  return { rows: stoppedBy === undefined ? total : undefined, dateMs, names };
 }
 
 type LastBackup = { readonly clusterId: string | undefined; readonly path: string; readonly endMs: number };
