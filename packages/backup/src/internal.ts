@@ -84,6 +84,6 @@ export { readLiveRows } from "./take/edge/live-rows.ts";
 export { hasNamedRowsOf } from "./take/edge/live-names.ts";
 export { readContinuity } from "./take/edge/read-continuity.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";
-export { countServedRows } from "./take/edge/served-data.ts";
+export { readAcceptedData } from "./take/edge/served-data.ts";
 export { UuidList } from "./take/edge/uuid-list.ts";
 export { VERSION } from "./version.ts";

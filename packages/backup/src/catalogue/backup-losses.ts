@@ -4,7 +4,7 @@
  */
 import type { Manifest } from "../store/manifest.ts";
 import { checkContinuity, type Discontinuity, type ServedData } from "./continuity.ts";
-import { type CatalogueEntry, hasNoRows, type ManifestEntry } from "./entry.ts";
+import { type CatalogueEntry, hasNoRows, type ManifestEntry, withoutEmpty } from "./entry.ts";
 import { describeDrop } from "./row-loss.ts";
 
 type Loss = { readonly table?: string; readonly message: string };
@@ -13,7 +13,8 @@ type Loss = { readonly table?: string; readonly message: string };
 export function findLosses(manifest: Manifest, verified: readonly ManifestEntry[]): Loss[] {
   const { database, file, doubt, loss } = manifest;
   // A backup with a mark was compared before it got the mark. No mark makes a backup without rows good.
-  if (verified.some((other) => other.manifest.file.name === file.name) && !hasNoRows({ manifest })) return [];
+  const isMarked = withoutEmpty(verified).some((other) => other.manifest.file.name === file.name);
+  if (isMarked && !hasNoRows({ manifest })) return [];
   const others = verified.filter((other) => other.database === database && other.manifest.file.name !== file.name);
   const own = others.filter(({ clusterId }) => clusterId === manifest.cluster?.cid);
   const doubts = doubt === undefined || own.some((other) => settlesDoubt(other, manifest)) ? [] : [{ message: doubt }];

@@ -8,7 +8,7 @@ import { previousOf } from "./baseline.ts";
 import { hasSameData, type Subject } from "./clusters.ts";
 import { type CatalogueEntry, countedRowsOf, isContinuous, isVerified, lastTransactionOf } from "./entry.ts";
 import { beginsLower } from "./order.ts";
-import { type CountedRows, describeDrop, findRowLoss, type RowDrop, type RowLoss } from "./row-loss.ts";
+import { type CountedRows, describeDrop, findRowLoss, hasClientRows, type RowDrop, type RowLoss } from "./row-loss.ts";
 
 /** A running database, or a new backup of it. What is undefined is not known. `index` is the highest log index that it may have. */
 export type ServedData = Subject & {
@@ -24,12 +24,12 @@ export type ServedData = Subject & {
   readonly history?: { readonly length: number; readonly lacks: readonly string[] } | undefined;
   /** The leader's term, the index at which its log ended when it was elected, and when that was, in ms since 1970. */
   readonly election?: { readonly term: number; readonly index: number; readonly atMs?: number | undefined } | undefined;
-  /** It lacks named rows of the previous backup. They are compared only if the global rows differ. */
+  /** It lacks rows of the previous backup. They are compared only if the global rows differ. */
   readonly lacksNamedRows?: boolean | undefined;
 };
 
-/** An operator's acceptance of the data in service, with its row counts if they were recorded. `atMs` is in ms since 1970. */
-export type LossAcceptance = { readonly atMs: number; readonly counted?: CountedRows | undefined };
+/** An operator's acceptance of the data in service, with what was recorded about that data. `atMs` is in ms since 1970. */
+export type LossAcceptance = Pick<ServedData, "atMs" | "counted" | "index" | "nbCfg">;
 
 export type ContinuityEvidence = {
   readonly served: ServedData;
@@ -58,11 +58,10 @@ export type Continuity = { readonly answer: "yes" } | Discontinuity;
 export function checkContinuity({ served, backups, acceptance }: ContinuityEvidence): Continuity {
   const recent = recentBackups(served, backups);
   const previous = recent.find((backup) => !isContinuous(backup) && isVerified(backup));
-  const acceptedMs = acceptance?.atMs ?? Number.NEGATIVE_INFINITY;
-  const endedSince = recent.filter(({ endMs }) => endMs > acceptedMs);
-  const rollback = findRollback(served, endedSince);
-  const rows =
+  const rollback = findRollback(served, recent, acceptance);
+  const counted =
     previous === undefined ? findEmptiedFile(served, recent, acceptance) : compareRows(served, previous, acceptance);
+  const rows = counted?.answer === "no" ? counted : (findRecordedLoss(served, recent, previous, acceptance) ?? counted);
   if (rollback === undefined) return rows ?? { answer: "yes" };
   return { ...rollback, drops: rows?.backup === rollback.backup ? rows.drops : [] };
 }
@@ -81,10 +80,20 @@ export function recentBackups(
 }
 
 /** Of several backups with lost writes, the one with the highest log index has the most. */
-function findRollback(served: ServedData, recent: readonly CatalogueEntry[]): Discontinuity | undefined {
+function findRollback(
+  served: ServedData,
+  recent: readonly CatalogueEntry[],
+  acceptance: LossAcceptance | undefined,
+): Discontinuity | undefined {
   const own = recent.filter(({ clusterId }) => clusterId === served.clusterId);
+  const current = own.filter(({ kind, trust }) => kind !== "emergency" && trust !== "stale");
   for (const backup of own.filter(isVerified).toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0))) {
-    const proof = proofInServer(served, backup) ?? proofInBackups(own, backup);
+    const isRecorded = recordedLosses(current, backup, acceptance).includes("rolled-back");
+    const shown =
+      acceptance !== undefined && acceptance.atMs >= backup.endMs
+        ? proofSinceAcceptance(served, current, backup, acceptance)
+        : (proofInServer(served, backup) ?? proofInBackups(current, backup));
+    const proof = shown ?? (isRecorded ? "a later backup has recorded the rollback" : undefined);
     if (proof === undefined) continue;
     const reason = `has older data than the backup ${backup.path}: ${proof}`;
     return { answer: "no", kind: "rolled-back", backup, reason, drops: [] };
@@ -99,7 +108,7 @@ function findRollback(served: ServedData, recent: readonly CatalogueEntry[]): Di
  */
 function proofInServer(served: ServedData, backup: CatalogueEntry): string | undefined {
   const { index, history, election } = served;
-  if (backup.clusterId === undefined) return proofInCounter(served, backup);
+  if (backup.clusterId === undefined) return proofInCounter(served, backup, backup.manifest?.nbCfg);
   if (index === undefined || backup.index === undefined) return undefined;
   if (index < backup.index) return `the log index went back from ${backup.index} to ${index}`;
 
@@ -118,19 +127,68 @@ function proofInServer(served: ServedData, backup: CatalogueEntry): string | und
 }
 
 /** A standalone database has no log index, but clients only ever increment Northbound's `nb_cfg`. */
-function proofInCounter(served: ServedData, backup: CatalogueEntry): string | undefined {
-  const [before = 0, now = before] = [backup.manifest?.nbCfg, served.nbCfg];
+function proofInCounter(served: ServedData, backup: CatalogueEntry, before = 0): string | undefined {
+  const { nbCfg: now = before } = served;
   const hasGoneBack = served.database === DATABASE_NAMES.nb && hasSameData(served, backup) && now < before;
   return hasGoneBack ? `nb_cfg went back from ${before} to ${now}` : undefined;
 }
 
 /** The server's evidence fades with further writes and elections, but a later backup keeps it. */
-function proofInBackups(own: readonly CatalogueEntry[], backup: CatalogueEntry): string | undefined {
-  const current = own.filter(({ kind, trust }) => kind !== "emergency" && trust !== "stale");
-  if (current.some((later) => beginsLower(later, backup))) return "a later backup began at a lower log index";
-  const losses = current.map(({ manifest, state }) => (manifest ?? state)?.loss);
-  const isRecorded = losses.some((loss) => loss?.kind === "rolled-back" && loss.sinceMs === backup.endMs);
-  return isRecorded ? "a later backup has recorded the rollback" : undefined;
+function proofInBackups(current: readonly CatalogueEntry[], backup: CatalogueEntry): string | undefined {
+  return current.some((later) => beginsLower(later, backup)) ? "a later backup began at a lower log index" : undefined;
+}
+
+/**
+ * An acceptance covers only what was missing then. For example, a backup ends at log index 90, and an operator accepts the cluster
+ * at 65. If the log returns to 60 afterwards, five more of the backup's entries are lost.
+ */
+function proofSinceAcceptance(
+  served: ServedData,
+  current: readonly CatalogueEntry[],
+  backup: CatalogueEntry,
+  { atMs, index = 0, nbCfg = 0 }: LossAcceptance,
+): string | undefined {
+  if (backup.clusterId === undefined)
+    return proofInCounter(served, backup, Math.min(nbCfg, backup.manifest?.nbCfg ?? 0));
+  const { election } = served;
+  const indexesSince = [
+    served.index,
+    (election?.atMs ?? 0) > atMs ? election?.index : undefined,
+    ...current.filter(({ startMs }) => startMs > atMs).map(({ state }) => state?.snapshotIndex),
+  ];
+  const lowest = Math.min(...indexesSince.filter((each) => each !== undefined));
+  const hasLostMore = lowest < Math.min(index, backup.index ?? 0);
+  return hasLostMore ? `the log index went back from ${index} to ${lowest} after the last acceptance` : undefined;
+}
+
+/**
+ * Returns the losses since `backup` that later backups have recorded. After an acceptance, only those count that were found in
+ * spite of it, because it can take a while to reach the machine that takes the backups.
+ */
+function recordedLosses(
+  later: readonly CatalogueEntry[],
+  backup: CatalogueEntry,
+  acceptance: LossAcceptance | undefined,
+): LossKind[] {
+  const acceptedMs = acceptance !== undefined && acceptance.atMs >= backup.endMs ? acceptance.atMs : 0;
+  return later.flatMap(({ manifest, state }) => {
+    const { loss } = manifest ?? state ?? {};
+    return loss?.sinceMs === backup.endMs && (manifest?.acceptedMs ?? 0) >= acceptedMs ? [loss.kind] : [];
+  });
+}
+
+/** The row counts stop showing a loss when clients add other rows, or when the log has grown enough for ordinary deletions. */
+function findRecordedLoss(
+  served: ServedData,
+  recent: readonly CatalogueEntry[],
+  backup: CatalogueEntry | undefined,
+  acceptance: LossAcceptance | undefined,
+): Discontinuity | undefined {
+  if (backup === undefined || isChosenSince(served, backup)) return undefined;
+  const kind = recordedLosses(recent, backup, acceptance).find((each) => each === "emptied" || each === "replaced");
+  if (kind === undefined) return undefined;
+  const reason = `has lost rows of the backup ${backup.path}: a later backup has recorded that it was ${kind}`;
+  return { answer: "no", kind, backup, reason, drops: [] };
 }
 
 function compareRows(
@@ -140,7 +198,8 @@ function compareRows(
 ): Discontinuity | undefined {
   if (hasOtherGlobalRow(served, backup)) {
     // Whoever has chosen a cluster with other data has also accepted that it lacks the earlier rows.
-    if (backup.clusterId !== served.clusterId && served.isChosen === true) return undefined;
+    const hasData = served.counted === undefined || hasClientRows(served.database, served.counted);
+    if (hasData && isChosenSince(served, backup)) return undefined;
     if (served.lacksNamedRows === true && (acceptance?.atMs ?? 0) < backup.endMs) {
       const reason = `was replaced, and lacks rows of the backup ${backup.path}`;
       return { answer: "no", kind: "replaced", backup, reason, drops: [] };
@@ -159,12 +218,16 @@ function unacceptedRowLoss(
   const loss = rowLossSince(backup, served);
   if (loss === undefined || served.counted === undefined) return undefined;
   // A restore of an older backup is an acceptance without row counts.
-  const isRestored = backup.clusterId !== served.clusterId && served.isChosen === true;
+  const isRestored = isChosenSince(served, backup);
   if (acceptance === undefined || acceptance.atMs < backup.startMs)
     return discontinuityOf(isRestored ? { ...loss, kind: "shrunk" } : loss, backup);
   if (acceptance.counted === undefined) return discontinuityOf({ ...loss, kind: "shrunk" }, backup);
   const later = findRowLoss(served.database, acceptance.counted, served.counted, undefined);
   return later && discontinuityOf({ ...loss, kind: later.kind }, backup);
+}
+
+function isChosenSince(served: ServedData, backup: CatalogueEntry): boolean {
+  return backup.clusterId !== served.clusterId && served.isChosen === true;
 }
 
 /** Returns whether the served data was not made from the backup's, as after a wipe or `ovsdb-client restore`. */

@@ -127,7 +127,7 @@ function rotatedBackups(
   const periodic = trusted.filter(({ kind }) => kind === "periodic");
   const planFor = (backups: readonly ManifestEntry[]): RotationPlan =>
     planRotation(rotationSets(backups), policy, nowMs);
-  const shrunk = rotationSets(lastBeforeShrinking(periodic)).map((set) => ({ set, reasons: [BEFORE_SHRINKING] }));
+  const shrunk = rotationSets(beforeShrinking(periodic, nowMs)).map((set) => ({ set, reasons: [BEFORE_SHRINKING] }));
   const rotation = keepingAlso(planFor(all), [
     ...shrunk,
     ...keptByCalendar(planFor(periodic)),
@@ -137,23 +137,29 @@ function rotatedBackups(
 }
 
 const BEFORE_SHRINKING = "last before rows disappeared";
+/** A fall in the row counts is compared with the others for this long, in ms. */
+const SHRINKING_MS = 30 * 86_400_000;
 
 /**
- * A standalone server has no log index, so its return to an older file can look like ordinary deletions. Returns the last verified
- * backup of a standalone Northbound that has more rows than the next one.
+ * A standalone server has no log index, so its return to an older file can look like ordinary deletions. Returns the verified
+ * backups of a standalone Northbound from before the last fall in its row counts, and from before the largest recent one. Keeping
+ * one for each fall would stop the rotation on a busy site.
  */
-function lastBeforeShrinking(backups: readonly ManifestEntry[]): ManifestEntry[] {
+function beforeShrinking(backups: readonly ManifestEntry[], nowMs: number): ManifestEntry[] {
   const standalone = backups
     .filter((backup) => backup.database === DATABASE_NAMES.nb && backup.clusterId === undefined && isVerified(backup))
     .toSorted((a, b) => b.endMs - a.endMs);
-  const hasMoreThanNext = ({ manifest }: ManifestEntry, at: number): boolean => {
-    const next = standalone[at - 1]?.manifest;
-    return (
-      next !== undefined &&
-      Object.entries(withoutKeyRows(manifest)).some(([table, rows]) => rows > (next.rows[table] ?? 0))
-    );
-  };
-  return standalone.filter(hasMoreThanNext).slice(0, 1);
+  const falls = standalone
+    .map((backup, at) => ({ backup, rows: rowsGone(backup, standalone[at - 1] ?? backup) }))
+    .filter(({ rows }) => rows > 0);
+  const recent = falls.filter(({ backup }) => nowMs - backup.endMs <= SHRINKING_MS);
+  const [largest] = recent.toSorted((a, b) => b.rows - a.rows);
+  return falls.filter((fall, at) => at === 0 || fall === largest).map(({ backup }) => backup);
+}
+
+function rowsGone({ manifest }: ManifestEntry, next: ManifestEntry): number {
+  const tables = Object.entries(withoutKeyRows(manifest));
+  return tables.reduce((sum, [table, rows]) => sum + Math.max(0, rows - (next.manifest.rows[table] ?? 0)), 0);
 }
 
 /** The earlier emergency backups that a new one replaces, by the trust of each. */

@@ -5,6 +5,7 @@ import type { IdentityLabel } from "../store/label.ts";
 import { parseMark, type VerifiedMark } from "../store/mark.ts";
 import type { StreamState } from "../store/stream-state.ts";
 import { type Period, withoutPeriods } from "./periods.ts";
+import { hasClientRows } from "./row-loss.ts";
 
 /** How far a backup can be relied on. */
 export type BackupTrust =
@@ -163,12 +164,30 @@ export function hasNoRows({ manifest }: Pick<CatalogueEntry, "manifest">): boole
   return manifest !== undefined && totalRows(manifest) === 0;
 }
 
+/** Returns when an operator accepted that a backup has no rows from clients. A recorded loss is verified only with consent. */
+export function acceptedEmptyMs(entry: CatalogueEntry): number | undefined {
+  const { database, manifest, endMs } = entry;
+  if (manifest === undefined || hasClientRows(database, manifest) || !isVerified(entry)) return undefined;
+  return manifest.loss === undefined ? manifest.acceptedMs : endMs;
+}
+
+/** Returns whether a verified backup has none of the clients' rows that an earlier one has, and no operator has accepted that. */
+function isEmptied(entry: CatalogueEntry, entries: readonly CatalogueEntry[]): boolean {
+  const { database, manifest, startMs } = entry;
+  if (manifest === undefined || hasClientRows(database, manifest) || !isVerified(entry)) return false;
+  const earlier = entries.filter(
+    (other) => other.database === database && other.startMs < startMs && isVerified(other),
+  );
+  const hadRows = earlier.map(countedRowsOf).some((rows) => rows !== undefined && hasClientRows(database, rows));
+  return hadRows && acceptedEmptyMs(entry) === undefined;
+}
+
 /**
- * Leaves out the backups without rows, unless their database has no other. Such a backup never outranks one with rows, whatever its
- * mark says, because restoring it would turn an outage into a working empty cluster.
+ * Leaves out the emptied backups, and those without rows, unless their database has no other. Such a backup never outranks one
+ * with rows, whatever its mark says, because restoring it would turn an outage into a working empty cluster.
  */
 export function withoutEmpty<Entry extends CatalogueEntry>(entries: readonly Entry[]): Entry[] {
   const sound = entries.filter((entry) => entry.trust !== "damaged" && !hasNoRows(entry));
   const filled = new Set(sound.map(({ database }) => database));
-  return entries.filter((entry) => !(hasNoRows(entry) && filled.has(entry.database)));
+  return entries.filter((entry) => !(hasNoRows(entry) && filled.has(entry.database)) && !isEmptied(entry, entries));
 }

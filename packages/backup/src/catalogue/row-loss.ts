@@ -1,6 +1,6 @@
 /** Judges a fall in the row counts of a database. It is one of the rules of `checkContinuity`. */
 import { withoutKeyRows } from "@ovnha/client/internal/core";
-import { DATABASE_NAMES, isLearnedTable } from "@ovnha/cluster/internal/core";
+import { clientRows, DATABASE_NAMES, isLearnedTable } from "@ovnha/cluster/internal/core";
 import { rowCount } from "../counts.ts";
 import { type Manifest, totalRows } from "../store/manifest.ts";
 
@@ -35,7 +35,9 @@ export function findRowLoss(
 ): RowLoss | undefined {
   const [had, has] = [withoutKeyRows(earlier), withoutKeyRows(later)];
   const all = { before: totalRows({ rows: had }), now: totalRows({ rows: has }) };
-  if (all.before > 0 && all.now === 0) return { kind: "emptied", drops: [all] };
+  const hasLostAll = all.before > 0 && all.now === 0;
+  if (hasLostAll || (hasClientRows(database, earlier) && !hasClientRows(database, later)))
+    return { kind: "emptied", drops: [all] };
   // A schema conversion can remove a table.
   const tables = Object.keys(had)
     .filter((table) => table in later.rows && isCompared(database, table))
@@ -58,6 +60,11 @@ export function findRowLoss(
   const deletions = networks.now < networks.before ? networks.before - networks.now : lostRows;
   if (logEntries < deletions) return { kind: isMostOf(total) ? "emptied" : "shrunk", drops };
   return lostRows > ORDINARY_DELETIONS_MAX ? { kind: "shrunk", drops } : undefined;
+}
+
+/** Returns false for a Northbound that has only the rows which start scripts and ovn-northd create. */
+export function hasClientRows(database: string, counted: CountedRows): boolean {
+  return database !== DATABASE_NAMES.nb || clientRows("nb", withoutKeyRows(counted)) > 0;
 }
 
 /** Returns whether the size of a table can show a loss. */

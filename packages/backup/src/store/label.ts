@@ -23,7 +23,7 @@ export type LossKind = "rolled-back" | "replaced" | "emptied" | "shrunk";
 export type ContinuityLabel = {
   /** The backup lacks data of the one that ended at `sinceMs`. `reason` is the rest of a sentence that begins with the database. */
   readonly loss?: { readonly kind: LossKind; readonly reason: string; readonly sinceMs: number } | undefined;
-  /** It lacks data of an earlier backup, but an operator accepted that at this time. */
+  /** It lacks data of an earlier backup, but an operator accepted that at this time. A `loss` is one beyond that acceptance. */
   readonly acceptedMs?: number | undefined;
 };
 

@@ -136,6 +136,58 @@ test("a rollback that a backup has recorded stands until a later backup is verif
   expect(kindOf({ served: now, backups: [after, good] })).toBe("yes");
 });
 
+test.each(["emptied", "replaced"] as const)(
+  "a database that was recorded as %s stays so until it is accepted",
+  (kind) => {
+    const good = backup(3, switches(200), 500);
+    const loss = { kind, reason: "has lost rows", sinceMs: good.endMs };
+    const recorded = (more: Partial<Manifest> = {}): CatalogueEntry[] => [
+      { ...backup(1, switches(80), 501, { loss, ...more }), trust: "unverified" },
+      good,
+    ];
+    const now = served(switches(80), 700);
+    expect(kindOf({ served: now, backups: recorded() })).toBe(kind);
+
+    // The acceptance can reach the backups after the next one was taken.
+    const acceptance = { atMs: NOW_MS - 2 * DAY_MS, counted: { rows: switches(80) } };
+    expect(kindOf({ served: now, backups: recorded(), acceptance })).toBe("yes");
+    expect(kindOf({ served: now, backups: recorded({ acceptedMs: acceptance.atMs }), acceptance })).toBe(kind);
+  },
+);
+
+describe("an acceptance covers no later rollback", () => {
+  const good = backup(3, switches(30), 90);
+  const atMs = NOW_MS - 2 * DAY_MS;
+  const judge = (accepted: number, now: ServedData, ...later: CatalogueEntry[]): string =>
+    kindOf({ served: now, backups: [...later, good], acceptance: { atMs, index: accepted } });
+
+  test.each([
+    [95, 60, "rolled-back"],
+    [65, 60, "rolled-back"],
+    [60, 60, "yes"],
+    [99, 92, "yes"],
+  ])("accepted at log index %i, and now at %i", (accepted, index, kind) => {
+    expect(judge(accepted, served(switches(30), index))).toBe(kind);
+  });
+
+  test("after the log has grown again", () => {
+    const elected = (ms: number) => served(switches(30), 200, { election: { term: 4, index: 60, atMs: ms } });
+    expect([judge(65, elected(atMs + 1)), judge(65, elected(atMs - 1))]).toEqual(["rolled-back", "yes"]);
+    const now = served(switches(30), 200);
+    expect([60, 65].map((from) => judge(65, now, stream(1, from, 150, 30)))).toEqual(["rolled-back", "yes"]);
+    const loss = { kind: "rolled-back", reason: "has older data", sinceMs: good.endMs } as const;
+    const recorded = backup(1, switches(30), 150, { loss, acceptedMs: atMs });
+    expect(judge(65, now, { ...recorded, trust: "unverified" })).toBe("rolled-back");
+  });
+
+  test("of a standalone database", () => {
+    const backups = [backup(3, switches(30), 0, { cluster: undefined, nbCfg: 9 })];
+    const at = (nbCfg: number) => served(switches(30), 0, { clusterId: undefined, index: undefined, nbCfg });
+    const kinds = [4, 5].map((nbCfg) => kindOf({ served: at(nbCfg), backups, acceptance: { atMs, nbCfg: 5 } }));
+    expect(kinds).toEqual(["rolled-back", "yes"]);
+  });
+});
+
 describe("with only a continuous backup", () => {
   const expire = (files: readonly CatalogueEntry[]) =>
     planDeletions(files, { cause: "expired", policy: { bytesMax: 0 }, nowMs: NOW_MS, site: { clusterId: "site" } })
@@ -168,10 +220,35 @@ test("a backup without rows never outranks one with rows, whatever its mark says
   expect(planDeletions([sameCluster, good], rotation).deleted).toEqual([]);
 });
 
-test("rotation keeps the last backup of a standalone database from before rows disappeared", () => {
-  const backups = [40, 36, 42, 50].map((count, age) => backup(age, switches(count), 0, { cluster: undefined }));
-  const { deleted } = planDeletions(backups, { cause: "rotation", policy: { last: 1 }, nowMs: NOW_MS });
-  expect(deleted.map(({ manifest }) => manifest.rows["Logical_Switch"])).toEqual([50, 36]);
+describe("a Northbound with only its global row", () => {
+  const good = backup(0.2, switches(3), 50);
+  const rotation = { cause: "rotation", policy: { last: 1 }, nowMs: NOW_MS } as const;
+
+  test("has lost its rows, even in a cluster that a plan has created", () => {
+    expect(kindOf({ served: served(switches(0), 60), backups: [good] })).toBe("emptied");
+    const restored = served(switches(0), 2e9, { clusterId: "restored", globalRow: "new", isChosen: true });
+    expect(kindOf({ served: restored, backups: [good] })).toBe("shrunk");
+  });
+
+  test("outranks an earlier backup with rows only if an operator has accepted it", () => {
+    const [empty, accepted] = [backup(0.1, switches(0), 60), backup(0.1, switches(0), 60, { acceptedMs: NOW_MS })];
+    expect(new SiteCatalogue([empty, good], {}, NOW_MS).good()).toEqual([good]);
+    expect(planDeletions([empty, good], rotation).deleted).toEqual([]);
+    expect(new SiteCatalogue([accepted, good], {}, NOW_MS).good()).toEqual([accepted, good]);
+  });
+
+  test("is good on a site that has never had rows", () => {
+    const empty = backup(0.1, switches(0), 60);
+    expect(new SiteCatalogue([empty, stream(2, 1, 2, 0)], {}, NOW_MS).good()).toContain(empty);
+  });
+});
+
+test("rotation keeps the backups of a standalone database from before the last and the largest recent deletion", () => {
+  const counts = [39, 40, 36, 42, 43];
+  const backups = counts.map((count, age) => backup(age, switches(count), 0, { cluster: undefined }));
+  const old = backup(40, switches(90), 0, { cluster: undefined });
+  const { deleted } = planDeletions([...backups, old], { cause: "rotation", policy: { last: 1 }, nowMs: NOW_MS });
+  expect(deleted.map(({ manifest }) => manifest.rows["Logical_Switch"])).toEqual([90, 43, 36]);
 });
 
 describe("the backup to compare with", () => {

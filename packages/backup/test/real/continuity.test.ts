@@ -5,7 +5,10 @@ import type { Site } from "@ovnha/cluster";
 import { parseSite } from "@ovnha/cluster/internal";
 import { type OvsdbCluster, rawCall, realOvs, SCHEMAS, startCluster, temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
+import { readableEntries, SiteCatalogue } from "../../src/internal.ts";
 import { takeBackup, verifyBackup } from "../../src/index.ts";
+import { noteAcceptance } from "../../src/store/edge/cluster-notes.ts";
+import { hasNamedRowsOf } from "../../src/take/edge/live-names.ts";
 import { readContinuity } from "../../src/take/edge/read-continuity.ts";
 
 function siteOf({ members }: OvsdbCluster): Site {
@@ -62,6 +65,43 @@ describe.skipIf(realOvs() === "skip")("the continuity check", () => {
     await compactAll(cluster);
     await restartAll(cluster);
     expect([await continuityOf(cluster, site), await takeVerified(site)]).toEqual(["rolled-back", false]);
+  });
+
+  test("reports an emptied database until it is accepted, and its backups are then good", async () => {
+    await using cluster = await startCluster({ schema: SCHEMAS.northbound, members: 1 });
+    const [site, { database }, { remote }] = [siteOf(cluster), cluster, cluster.member(0)];
+    const directory = site.backups ?? "";
+    await rawCall(remote, "transact", [database, { op: "insert", table: "NB_Global", row: {} }]);
+    await addSwitches(cluster, 3);
+    expect(await takeVerified(site)).toBe(true);
+    await rawCall(remote, "transact", [database, { op: "delete", table: "Logical_Switch", where: [] }]);
+    expect(await takeVerified(site)).toBe(false);
+
+    const accepted = { database, clusterId: await cluster.cid(), acceptedMs: Date.now(), rows: { NB_Global: 1 } };
+    await noteAcceptance(directory, accepted);
+    expect([await takeVerified(site), await takeVerified(site)]).toEqual([true, true]);
+    expect(new SiteCatalogue(await readableEntries([directory], database), {}, Date.now()).good()).toHaveLength(3);
+  });
+
+  test("counts the rows that have no name, or share one", async () => {
+    await using cluster = await startCluster({ schema: SCHEMAS.northbound, members: 1 });
+    const [site, { database }, { remote }] = [siteOf(cluster), cluster, cluster.member(0)];
+    const insert = (table: string, row: Record<string, string>) =>
+      rawCall(remote, "transact", [database, { op: "insert", table, row }]);
+    const running = { database, clusterId: await cluster.cid() };
+    await insert("Logical_Switch", { name: "kept" });
+    for (const [table, row] of [
+      ["DHCP_Options", { cidr: "10.0.0.0/8" }],
+      ["Load_Balancer", { name: "web" }],
+    ] as const) {
+      for (const _ of [1, 2]) await insert(table, row);
+      const path = (await takeBackup({ site })).backups[0]?.path ?? "";
+      await rawCall(remote, "transact", [database, { op: "delete", table, where: [] }]);
+      await insert(table, row);
+      expect(await hasNamedRowsOf(path, site, running, undefined)).toBe(false);
+      await insert(table, row);
+      expect(await hasNamedRowsOf(path, site, running, undefined)).toBe(true);
+    }
   });
 
   test("is not alarmed by writes, compactions, elections and restarts", async () => {

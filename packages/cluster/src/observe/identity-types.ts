@@ -1,3 +1,13 @@
+/** The data that an operator has accepted, as far as it could be read. It shows a later loss, which the acceptance does not cover. */
+export type AcceptedData = {
+  /** The number of rows in each table. */
+  readonly rows?: Readonly<Record<string, number>> | undefined;
+  /** The last committed Raft log index. */
+  readonly index?: number | undefined;
+  /** The sequence number in the global row. */
+  readonly nbCfg?: number | undefined;
+};
+
 /** What keepers and operators have stored beside a member's database file. Times are Unix times in ms. */
 export type IdentityRecords = {
   /** Written by a keeper while members lack the cluster that it knows. */
@@ -17,7 +27,7 @@ export type IdentityRecords = {
     readonly backups?: { readonly host: string; readonly directory: string } | undefined;
   };
   /** Written by `ovnha accept`. */
-  readonly accepted?: {
+  readonly accepted?: AcceptedData & {
     readonly version: 1;
     readonly clusterId: string;
     /** Always later than that of the previous acceptance, even if the operators' clocks disagree. */
@@ -33,5 +43,9 @@ export type IdentityRecords = {
     readonly committed?: { readonly index: number; readonly term: number; readonly atMs: number } | undefined;
   };
   /** Takes the place of `accepted` for a standalone database, which has no cluster ID. */
-  readonly acceptedStandalone?: { readonly version: 1; readonly model: "standalone"; readonly acceptedMs: number };
+  readonly acceptedStandalone?: AcceptedData & {
+    readonly version: 1;
+    readonly model: "standalone";
+    readonly acceptedMs: number;
+  };
 };

@@ -1,9 +1,9 @@
 /** Finds out which cluster an operator means to accept. */
 import type { DatabaseObservation, MemberObservation, Observation } from "@ovnha/cluster/core";
-import { DATABASE_KEYS, DATABASE_NAMES, diskOf, serverRowOf, type Site, statusOf } from "@ovnha/cluster/internal/core";
+import { diskOf, serverRowOf, type Site, statusOf } from "@ovnha/cluster/internal/core";
 import { advised, isSameAddress, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanCode, PlanFinding } from "../plan/plan.ts";
-import { memberOf } from "../plan/site.ts";
+import { keyOfDatabase, memberOf } from "../plan/site.ts";
 import { clusterIdOf, isStandalone, presentClusters } from "../survey/identity-records.ts";
 import { raftMembersOf } from "../survey/raft-members.ts";
 
@@ -101,7 +101,7 @@ function unreadIn(seen: DatabaseObservation): string[] {
 
 /** Returns whether the Raft configuration of the database's only cluster has a member's address. */
 function isListed(site: Site, { database, members }: DatabaseObservation, name: string): boolean {
-  const key = DATABASE_KEYS.find((each) => DATABASE_NAMES[each] === database);
+  const key = keyOfDatabase(database);
   const address = key && memberOf(site, name)?.addresses[key];
   const listed = members.flatMap(
     (seen) => statusOf(seen)?.servers?.map((line) => line.address) ?? Object.values(diskOf(seen)?.file?.servers ?? {}),

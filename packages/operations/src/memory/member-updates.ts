@@ -1,5 +1,6 @@
 /** Decides which identity records are written to the members. `survey/recorded-evidence.ts` interprets them. */
 import type { DatabaseObservation, KnownCluster } from "@ovnha/cluster/core";
+import { type AcceptedData, RECORD_BYTES_MAX } from "@ovnha/cluster/internal";
 import { diskOf } from "@ovnha/cluster/internal/core";
 import {
   type Acceptance,
@@ -73,4 +74,14 @@ export function newAcceptance(
     content,
     committed,
   };
+}
+
+/** Adds the accepted data to a record. A longer record than `RECORD_BYTES_MAX` cannot be read, so it goes without the row counts. */
+export function withAcceptedData<Stored extends Acceptance | StandaloneAcceptance>(
+  record: Stored,
+  { rows, ...position }: AcceptedData,
+): Stored {
+  const filled = rows && Object.fromEntries(Object.entries(rows).filter(([, count]) => count > 0));
+  const whole = { ...record, ...position, rows: filled };
+  return JSON.stringify(whole).length <= RECORD_BYTES_MAX ? whole : { ...record, ...position };
 }

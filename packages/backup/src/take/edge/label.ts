@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { observe, type Site } from "@ovnha/cluster";
 import { diskOf } from "@ovnha/cluster/internal/core";
 import { labelFor } from "../../catalogue/identity.ts";
+import { hasClientRows } from "../../catalogue/row-loss.ts";
 import {
   hasBucketKeys,
   type IdentifyOptions,
@@ -44,13 +45,15 @@ export async function findLabel(
     directories,
     openBucket: isUploaded ? openBucket : undefined,
   });
-  if (label.doubt !== undefined || options.acceptLoss === true) return label;
+  if (label.doubt !== undefined) return label;
+  if (options.acceptLoss === true) return hasClientRows(database, taken) ? label : { ...label, acceptedMs: Date.now() };
 
   const running = { database, clusterId: cluster?.cid, counted: taken, isChosen: label.identity === "accepted" };
   const continuity = await readContinuity(running, { servers, site, directories, openBucket, signal });
-  if (continuity.answer === "yes") return { ...label, acceptedMs: continuity.acceptedMs };
+  const { acceptedMs } = continuity;
+  if (continuity.answer === "yes") return { ...label, acceptedMs };
   const { kind, reason, backup } = continuity;
-  return { ...label, loss: { kind, reason, sinceMs: backup.endMs } };
+  return { ...label, acceptedMs, loss: { kind, reason, sinceMs: backup.endMs } };
 }
 
 /** A standalone database has no cluster to identify. */

@@ -11,7 +11,13 @@ import {
   type ServedData,
 } from "../../catalogue/continuity.ts";
 import { directoryStore } from "../../catalogue/edge/read.ts";
-import { type CatalogueEntry, isContinuous, isVerified, lastTransactionOf } from "../../catalogue/entry.ts";
+import {
+  acceptedEmptyMs,
+  type CatalogueEntry,
+  isContinuous,
+  isVerified,
+  lastTransactionOf,
+} from "../../catalogue/entry.ts";
 import { REBUILT_INDEX_MIN } from "../../catalogue/evidence.ts";
 import { type BackupStore, readStores } from "../../catalogue/store.ts";
 import type { Bucket } from "../../offsite/bucket.ts";
@@ -36,7 +42,7 @@ export type ContinuityOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-/** `acceptedMs`: the time of the acceptance without which the answer would not be yes, in ms since 1970. */
+/** `acceptedMs`: the time of the acceptance that the answer takes into account, in ms since 1970. */
 export type ReadContinuity = Continuity & { readonly acceptedMs?: number | undefined };
 
 const BUCKET_MS = 20_000;
@@ -51,10 +57,13 @@ export async function readContinuity(running: RunningDatabase, options: Continui
   if (!backups.some(isVerified)) return { answer: "yes" };
   const served = await readServed(running, backups, options);
   const unaccepted = checkContinuity({ served, backups });
-  if (unaccepted.answer === "yes") return unaccepted;
+  if (unaccepted.answer === "yes") {
+    // A database that was emptied on purpose passes that acceptance on from one backup to the next.
+    const previous = previousOf(served, backups);
+    return { ...unaccepted, acceptedMs: previous && acceptedEmptyMs(previous) };
+  }
   const acceptance = await findAcceptance(running, options);
-  const continuity = checkContinuity({ served, backups, acceptance });
-  return continuity.answer === "yes" ? { ...continuity, acceptedMs: acceptance?.atMs } : continuity;
+  return { ...checkContinuity({ served, backups, acceptance }), acceptedMs: acceptance?.atMs };
 }
 
 /** Leaves out other sites' backups, and copies of a member's file, which can have entries that were never committed. */
@@ -109,13 +118,14 @@ async function findAcceptance(
     : undefined;
   const onMembers = (seen?.databases[0]?.members ?? []).map((member) => {
     const { accepted, acceptedStandalone } = diskOf(member)?.identity ?? {};
-    return clusterId === undefined ? acceptedStandalone && { ...acceptedStandalone, clusterId } : accepted;
+    if (clusterId === undefined) return acceptedStandalone && { ...acceptedStandalone, clusterId };
+    return accepted && { ...accepted, index: accepted.index ?? accepted.committed?.index };
   });
-  const times = [noted, ...(await readClusterNotes(directory)), ...onMembers].map((record) =>
-    record?.clusterId === clusterId ? (record?.acceptedMs ?? 0) : 0,
-  );
-  const atMs = Math.max(acceptedMs ?? 0, ...times);
+  const records = [noted, ...onMembers, ...(await readClusterNotes(directory))]
+    .filter((record) => record !== undefined)
+    .filter((record) => record.clusterId === clusterId);
+  const atMs = Math.max(acceptedMs ?? 0, ...records.map((record) => record.acceptedMs ?? 0));
   if (atMs === 0) return undefined;
-  const rows = noted?.acceptedMs === atMs ? noted.rows : undefined;
-  return { atMs, counted: rows && { rows } };
+  const { rows, index, nbCfg } = records.find((record) => record.acceptedMs === atMs) ?? {};
+  return { atMs, counted: rows && { rows }, index, nbCfg };
 }

@@ -1,7 +1,7 @@
 /** Reads what the continuity check needs from a running database. It transfers no table. */
 import { observe, type Site } from "@ovnha/cluster";
 import { statusOf } from "@ovnha/cluster/internal/core";
-import { countTransaction, parseCounts } from "@ovnha/cluster/internal";
+import { type AcceptedData, countTransaction, parseCounts } from "@ovnha/cluster/internal";
 import { type Json, parseSchema } from "@ovnha/client/core";
 import { dataRowsOf } from "@ovnha/client/internal/core";
 import type { ServedData } from "../../catalogue/continuity.ts";
@@ -129,13 +129,13 @@ export async function readFromServers(servers: Servers, request: ServedRequest):
   }
 }
 
-/** Returns the number of rows in each table of a running database, or undefined if no current server can count them. */
-export async function countServedRows(
+/** Returns what an acceptance records about a running database, or undefined if no current server answers. */
+export async function readAcceptedData(
   site: Site,
   database: string,
   clusterId: string | undefined,
   signal: AbortSignal | undefined,
-): Promise<Readonly<Record<string, number>> | undefined> {
-  const request = { database, clusterId, transactions: [], countsRows: true, site, signal };
-  return (await readFromServers(site, request))?.counted?.rows;
+): Promise<AcceptedData | undefined> {
+  const served = await readFromServers(site, { database, clusterId, transactions: [], countsRows: true, site, signal });
+  return served && { rows: served.counted?.rows, index: served.index, nbCfg: served.nbCfg };
 }

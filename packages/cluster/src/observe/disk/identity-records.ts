@@ -28,14 +28,20 @@ const siteSchema = z.object({
     .optional()
     .catch(undefined),
 });
+const acceptance = {
+  acceptedMs: count,
+  rows: z.record(z.string(), count).optional().catch(undefined),
+  index: count.optional().catch(undefined),
+  nbCfg: count.optional().catch(undefined),
+};
 const acceptedSchema = z.object({
   ...common,
-  acceptedMs: count,
+  ...acceptance,
   replaces: z.array(clusterId),
   discards: z.array(z.string()).optional(),
   committed: z.object({ index: count, term: count, atMs: count }).optional(),
 });
-const standaloneSchema = z.object({ version: z.literal(1), model: z.literal("standalone"), acceptedMs: count });
+const standaloneSchema = z.object({ version: z.literal(1), model: z.literal("standalone"), ...acceptance });
 
 /** Returns the path of a record. Its name begins with a dot, because start scripts change the mode of all other entries. */
 export function identityRecordPath(databaseFile: string, kind: "site" | "accepted"): string {

@@ -1,8 +1,8 @@
 /** Lets the members' disk guards admit the files of an accepted cluster. */
 import { formatRemembered, type Host, IDENTITY_PATH } from "@ovnha/backup/internal";
 import type { DatabaseObservation } from "@ovnha/cluster/core";
-import { DATABASE_KEYS, DATABASE_NAMES, diskOf, type Site } from "@ovnha/cluster/internal/core";
-import { memberOf } from "../../plan/site.ts";
+import { diskOf, type Site } from "@ovnha/cluster/internal/core";
+import { keyOfDatabase, memberOf } from "../../plan/site.ts";
 import { readGuard } from "../../survey/edge/guard.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { admitting, guardedFile, guardRefusal } from "../../survey/guard.ts";
@@ -26,7 +26,7 @@ export async function updateGuards(
   { members }: PresentCluster,
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
-  const key = DATABASE_KEYS.find((each) => DATABASE_NAMES[each] === seen.database);
+  const key = keyOfDatabase(seen.database);
   const path = site.identity ?? IDENTITY_PATH;
   const places = placesOf(site, undefined, signal);
   const disks = new Map(raftMembersOf(seen).map((member) => [member.member, diskOf(member)]));
@@ -35,7 +35,10 @@ export async function updateGuards(
   for (const name of members) {
     const member = memberOf(site, name);
     const file = disks.get(name)?.file;
-    if (key === undefined || member === undefined || file === undefined) continue;
+    if (key === undefined || member === undefined) continue;
+    const answer = seen.members.find((each) => each.member === name)?.disk;
+    if (answer?.ok === false) failures.push(notUpdated(name, answer.error.message));
+    if (file === undefined) continue;
     const others = [...disks].filter(([other, disk]) => other !== name && (disk === undefined || disk.file));
     const otherFiles = others.map(([, disk]) => disk?.file);
     try {
@@ -48,13 +51,17 @@ export async function updateGuards(
       await replace(host, path, formatRemembered({ ...saved, rememberedMs: Date.now(), files }));
     } catch (error) {
       signal?.throwIfAborted();
-      failures.push(
-        `the disk guard on ${name} was not updated, and may block the next start (${(error as Error).message}). ` +
-          "Repeat the command with root access to that member",
-      );
+      failures.push(notUpdated(name, (error as Error).message));
     }
   }
   return failures;
+}
+
+function notUpdated(member: string, reason: string): string {
+  return (
+    `the disk guard on ${member} was not updated, and may block the next start (${reason}). ` +
+    "Repeat the command with root access to that member"
+  );
 }
 
 async function replace(host: Host, path: string, text: string): Promise<void> {

@@ -2,9 +2,9 @@
 import { hostname } from "node:os";
 import type { FileOperation } from "@ovnha/backup/internal";
 import type { DatabaseObservation, History, Observation } from "@ovnha/cluster/core";
-import { DATABASE_KEYS, DATABASE_NAMES, folderOf, type Site } from "@ovnha/cluster/internal/core";
+import { folderOf, type Site } from "@ovnha/cluster/internal/core";
 import { identityRecordPath } from "@ovnha/cluster/internal";
-import { memberOf } from "../../plan/site.ts";
+import { keyOfDatabase, memberOf } from "../../plan/site.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { Acceptance, StandaloneAcceptance } from "../../survey/identity-records.ts";
 import { type MemberUpdate, siteRecordUpdates } from "../member-updates.ts";
@@ -47,7 +47,7 @@ export async function publishAcceptance(
 
 async function apply(site: Site, update: MemberUpdate, signal: AbortSignal | undefined): Promise<void> {
   const { member, database, kind, record } = update;
-  const key = DATABASE_KEYS.find((each) => DATABASE_NAMES[each] === database);
+  const key = keyOfDatabase(database);
   const file = key && memberOf(site, member)?.databases[key].file;
   if (file === undefined) return;
   const path = identityRecordPath(file, kind);

@@ -99,10 +99,14 @@ export class SiteMemory {
     return [...refusals.map((refusal) => withRemedy(refusal)), ...failures];
   }
 
-  /** Stores an accepted cluster as the known one. A standalone database has no ID. @throws if the folder cannot be written. */
-  async recordAccepted(database: string, known: KnownCluster): Promise<void> {
+  /**
+   * Stores an accepted cluster as the known one, and ends the acceptance of those that it `replaces`. A standalone database has no ID.
+   * @throws if the folder cannot be written.
+   */
+  async recordAccepted(database: string, known: KnownCluster, replaces: readonly string[] = []): Promise<void> {
     await writeState(this.folder, database, knownPart(known));
-    const ids = [known.clusterId ?? [], await this.#accepted()].flat();
+    const others = (await this.#accepted()).filter((id) => !replaces.includes(id));
+    const ids = [known.clusterId ?? [], others].flat();
     await writeState(this.folder, FILES.accepted, [...new Set(ids)].slice(0, ACCEPTED_MAX));
     await this.#expireDecision();
   }
