@@ -32,8 +32,10 @@ export type Copy = {
   readonly path: string | undefined;
   /** It has the same global row as the source, or a plan has made one of the two from the other. */
   readonly isOnSourceLine: boolean;
-  /** The evidence leaves open whether it or the source has the site's data, or it is a backup that is ahead of its own cluster. */
+  /** The evidence leaves open whether it or the source has the site's data. */
   readonly isDisputed: boolean;
+  /** It is one backup that has data which its own cluster has lost. */
+  readonly isAheadOfCluster?: boolean | undefined;
   readonly beganWithRows: boolean;
   /** A member's log goes back to the cluster's first entry. Backups and compacted logs only show that it began no later. */
   readonly isBeginningKnown: boolean;

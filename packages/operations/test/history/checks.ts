@@ -7,7 +7,7 @@ import type { Backups, SavedFile } from "./backups.ts";
 import { Machine } from "./commands.ts";
 import { type Copy, copiesOf, describeCopy as describe, type Outcome, outcomeOf } from "./copies.ts";
 import { forbiddenLosses, missingFrom } from "./oracle.ts";
-import type { Data, World } from "./world.ts";
+import { type Data, rowsOf, type World } from "./world.ts";
 
 /** `kind` is the same for similar violations, and `detail` names the files and the writes. */
 export type Violation = { readonly kind: string; readonly detail: string };
@@ -201,7 +201,10 @@ export class Checks {
         const { doubt, identity } = await this.#backups.label(key, file);
         const answer = doubt === undefined ? "yes" : identity === "unknown" ? "unknown" : "no";
         this.reached.add(`catalogue answers ${answer} for a discarded cluster`);
-        if (isBackedUp && answer === "yes")
+        // Without any port, a Southbound that the chassis have refilled is as good as the original.
+        const hasAll =
+          key === "sb" && rowsOf(file.data) >= rowsOf(kept?.data ?? file.data) && kept?.data.derivedRows === 0;
+        if (isBackedUp && answer === "yes" && !hasAll)
           this.report("the catalogue confirms a cluster that recover discards", detail);
         if (before[key] === line && savedLine(key) === file.data.line)
           this.report("doctor saves a cluster that recover discards", detail);

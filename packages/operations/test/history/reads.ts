@@ -121,10 +121,9 @@ function servedDataOf(world: World, request: servedData.ServedRequest): backupIn
   };
 }
 
-function namesOf({ writes }: Data): Set<string> {
-  return new Set(
-    writes.flatMap(({ batch }) => Array.from({ length: batch.rows }, (_, at) => `Logical_Switch ${batch.name}.${at}`)),
-  );
+function namesOf({ writes, derivedRows }: Data): Set<string> {
+  const batches = [...writes.map(({ batch }) => batch), { name: "derived", rows: derivedRows }];
+  return new Set(batches.flatMap(({ name, rows }) => Array.from({ length: rows }, (_, at) => `Row ${name}.${at}`)));
 }
 
 function countCluster(key: DatabaseKey, file: ClusterFile, firstUsedMs: number | undefined): clusterFacts.Counted {

@@ -53,15 +53,23 @@ function filesLeftBehind(situation: Situation, outcome: Outcome, source: Source,
 /** Every plan that settles the site's data passes over the backups of all other clusters, whatever the choice has made of them. */
 function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Source, nowMs: number): Copy[] {
   const { key, options, servers, alternatives, lineage } = situation;
-  const hasFiles = clustersOf(servers).has(source.clusterId);
-  const copies = (options.clusterBackups?.[key] ?? []).flatMap(({ clusterId }) => {
+  const present = clustersOf(servers);
+  const others = (options.clusterBackups?.[key] ?? []).flatMap(({ clusterId }) => {
     if (clusterId === source.clusterId || lineage.wasUndone(clusterId)) return [];
     // A cluster that stays on its members is not left behind yet.
-    if (kind !== "rebuild" && clustersOf(servers).has(clusterId)) return [];
-    const isDisputed = alternatives.includes(clusterId) && !clustersOf(servers).has(clusterId);
+    if (kind !== "rebuild" && present.has(clusterId)) return [];
+    const isDisputed = alternatives.includes(clusterId) && !present.has(clusterId);
     return { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), isDisputed };
   });
-  return [...copies, ...backupAheadOfSource(situation, kind === "rebuild" || !hasFiles, source, nowMs)];
+  // A rebuild takes the furthest backup that is intact, so it leaves behind only one that the cluster has since abandoned.
+  const index = kind === "rebuild" || !present.has(source.clusterId) ? undefined : source.index;
+  // While it is open which cluster is the site's, each of them may have been rolled back.
+  const rivals = kind === "undecided" ? [...present].filter(([id]) => id !== source.clusterId) : [];
+  return [
+    ...others,
+    ...backupAhead(situation, source.clusterId, index, nowMs),
+    ...rivals.flatMap(([id, own]) => backupAhead(situation, id, Math.max(...own.map(lastIndexOf)), nowMs)),
+  ];
 }
 
 /**
@@ -79,25 +87,22 @@ function preparedLeftBehind(situation: Situation, source: Source, nowMs: number)
   });
 }
 
-/**
- * Returns the backup whose data the source does not continue.
- * A rebuild takes the furthest backup that is intact, so there only one that the cluster has since abandoned is left behind.
- */
-function backupAheadOfSource(situation: Diagnosis, isRebuild: boolean, source: Source, nowMs: number): Copy[] {
-  const { key, database, options } = situation;
-  const { clusterId } = source;
-  const { acceptedMs } = options.history?.databases[database] ?? {};
-  const ofServer = isRebuild ? undefined : options.continuity?.[key];
+/** Returns the backup whose data a cluster does not continue. `index` is the end of its log, if that counts. */
+function backupAhead(situation: Diagnosis, clusterId: string, index: number | undefined, nowMs: number): Copy[] {
+  const { key, database, options, leader } = situation;
+  const saved = options.history?.databases[database];
+  const acceptedMs = saved?.clusterId === clusterId ? saved.acceptedMs : undefined;
+  const ofServer = index !== undefined && leader?.clusterId === clusterId ? options.continuity?.[key] : undefined;
   const ofFiles = checkContinuity({
-    served: { database, clusterId, atMs: nowMs, index: isRebuild ? undefined : source.index },
+    served: { database, clusterId, atMs: nowMs, index },
     backups: options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId)?.recent ?? [],
     acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs },
   });
   const continuity = ofServer?.answer === "no" ? ofServer : ofFiles;
   if (continuity.answer !== "no") return [];
   const { path, endMs: lastWriteMs } = continuity.backup;
-  const copy = copyOf(situation, clusterId, clusterId, [], nowMs);
-  return [{ ...copy, path, lastWriteMs, clientRows: undefined, isDisputed: true, isLossAccepted: false }];
+  const copy = { ...copyOf(situation, clusterId, clusterId, [], nowMs), path, lastWriteMs, clientRows: undefined };
+  return [{ ...copy, isDisputed: true, isAheadOfCluster: true, isLossAccepted: false }];
 }
 
 /** Returns the code with which the operator accepts the loss of a copy. */

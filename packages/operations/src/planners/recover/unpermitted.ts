@@ -11,9 +11,9 @@ import { flagFor } from "./left-behind.ts";
 /** The answers replace the remedy if both sides have a usable file. */
 export function askAboutCopy(situation: Situation, { source }: Copies, copy: Copy): Question {
   const { clusterId, servers, path = "" } = copy;
-  const isOwn = clusterId === source.clusterId;
+  const isOwn = clusterId === source.clusterId || copy.isAheadOfCluster === true;
   const place = servers.length === 0 ? `the file ${path}` : `cluster ${clusterId.slice(0, 8)} on ${namesOf(servers)}`;
-  const kept = `cluster ${source.clusterId.slice(0, 8)}`;
+  const kept = `cluster ${(isOwn ? clusterId : source.clusterId).slice(0, 8)}`;
   const text = isOwn ? `${place} has data that ${kept} has lost` : `${place} may have data that ${kept} lacks`;
   const ownFiles = servers.length === 0 ? [path] : servers.map((server) => memberSide(situation, server));
   const code = flagFor(situation, copy);
