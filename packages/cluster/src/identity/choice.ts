@@ -104,8 +104,12 @@ function choose(
     const isIntruder = bootstraps.includes(cluster) || (staysRejected(cluster) && !isEstablished(cluster, nowMs));
     return !isIntruder || mayBeIntended?.(cluster, others) === true;
   });
+  // A cluster that was carried on has still taken the place of its own predecessors.
+  const successors = [...candidates, ...undecided.filter((cluster) => !open.includes(cluster))];
   const isSucceeded = (cluster: Cluster): boolean =>
-    candidates.some((other) => succeeds(other, cluster, nowMs) || isRenewal(other, cluster));
+    successors.some(
+      (other) => !carriesOn(cluster, other) && (succeeds(other, cluster, nowMs) || isRenewal(other, cluster)),
+    );
   const survivors = candidates.filter((cluster) => !isSucceeded(cluster));
 
   // If a decision has replaced the cluster that this machine remembers, the machine expects the decided one instead.
