@@ -3,7 +3,7 @@ import * as backup from "@ovnha/backup/internal";
 import type { DiskFacts, MemberObservation, Observation } from "@ovnha/cluster/core";
 import { temporaryFolder } from "@ovnha/testkit";
 import { afterEach, expect, test, vi } from "vitest";
-import { parseIdentityRecords, RECORD_BYTES_MAX } from "../../../cluster/src/observe/disk/identity-records.ts";
+import { parseIdentityRecords, RECORD_BYTES_MAX } from "@ovnha/cluster/internal";
 import { SiteMemory } from "../../src/index.ts";
 import { clusterNotes } from "../../src/keeper/cluster-notes.ts";
 import { selectClusters } from "../../src/memory/acceptance.ts";
