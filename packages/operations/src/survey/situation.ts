@@ -10,7 +10,7 @@ import {
   viewDatabase,
 } from "@ovnha/cluster/internal/core";
 import type { DatabaseEvidence } from "@ovnha/cluster/internal";
-import { clustersOf } from "./clusters.ts";
+import { clustersOf, hasLeader } from "./clusters.ts";
 import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { abandonedPlans, isPreparedBy } from "./commit-point.ts";
@@ -214,4 +214,10 @@ const NEW_INDEX_MAX = 1_000_000;
 /** Whether a cluster in place may have been created by a wiped member. */
 export function mayBeNew({ servers }: Situation): boolean {
   return [...clustersOf(servers).values()].some((own) => own.every(({ log }) => log.index < NEW_INDEX_MAX));
+}
+
+/** Returns the leader whose cluster is checked against its backups: the site's, or else that of a rival which has backups. */
+export function checkedLeader({ key, leader, servers, options }: Situation): Server | undefined {
+  const backedUp = (options.clusterBackups?.[key] ?? []).map(({ clusterId }) => clusterId);
+  return leader ?? servers.find((server) => hasLeader([server]) && backedUp.includes(server.clusterId ?? ""));
 }

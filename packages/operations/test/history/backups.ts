@@ -1,8 +1,7 @@
 /** The backup directory, and the dumps that an operator keeps elsewhere. ovnha's catalogue decides each backup's label and mark. */
 import type { CatalogueEntry, Manifest } from "@ovnha/backup";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
-import { findLosses } from "../../../backup/src/catalogue/backup-losses.ts";
-import { findLabel } from "../../../backup/src/take/edge/label.ts";
+import { findLabel, findLosses } from "@ovnha/backup/test/edges";
 import type { SourceFacts } from "../../src/survey/facts.ts";
 import { FILE_BYTES } from "./observation.ts";
 import {

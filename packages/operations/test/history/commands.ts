@@ -18,7 +18,7 @@ import { withSharedIdentity } from "../../src/survey/shared-identity.ts";
 import type { Survey } from "../../src/survey/survey.ts";
 import { type SavedFile, sourceFactsOf, tablesOf } from "./backups.ts";
 import { observationOf } from "./observation.ts";
-import { site, type World } from "./world.ts";
+import { newestLogFirst, site, type World } from "./world.ts";
 
 type Planned = { readonly survey: Survey; readonly plan: RecoveryPlan; readonly clustersToAccept: readonly string[] };
 
@@ -69,10 +69,15 @@ export class Machine {
       const own = { ...observation, databases: [{ ...seen, members }] };
       const running = { ...savedPart(track(undefined, own).history).databases[name]!, clusterId };
       const accepted = newAcceptance(seen, running, databases[name], world.nowMs);
-      for (const member of world.reachable) world.store(member, key, { identity: { accepted } });
+      const { data, index } = world
+        .files(key)
+        .filter((file) => file.clusterId === clusterId)
+        .sort(newestLogFirst)[0]!;
+      const content = { rows: tablesOf(key, data), index };
+      for (const member of world.reachable)
+        world.store(member, key, { identity: { accepted: { ...accepted, ...content } } });
       databases[name] = { ...running, acceptedMs: accepted.acceptedMs };
-      const { data } = world.files(key).find((file) => file.clusterId === clusterId)!;
-      const note = { database: name, clusterId, acceptedMs: accepted.acceptedMs, rows: tablesOf(key, data) };
+      const note = { database: name, clusterId, acceptedMs: accepted.acceptedMs, ...content };
       world.acceptances = { ...world.acceptances, [key]: note };
       this.#accepted = [clusterId, ...this.#accepted];
     }

@@ -2,7 +2,7 @@
 import { parseSite } from "@ovnha/cluster/internal";
 import type { IdentityRecords } from "@ovnha/cluster/core";
 import { DATABASE_KEYS, type DatabaseKey, type Site } from "@ovnha/cluster/internal/core";
-import type { readAcceptance } from "../../../backup/src/store/edge/cluster-notes.ts";
+import type { notes } from "@ovnha/backup/test/edges";
 import type { PlanRecord } from "../../src/plan/record.ts";
 import type { AsideFile } from "../../src/survey/facts.ts";
 
@@ -108,7 +108,7 @@ export class World {
   /** The line of every cluster that has existed. */
   lines = new Map<string, Line>();
   /** The last acceptance that is noted in the backup directory. */
-  acceptances: Partial<Record<DatabaseKey, Awaited<ReturnType<typeof readAcceptance>>>> = {};
+  acceptances: Partial<Record<DatabaseKey, Awaited<ReturnType<typeof notes.readAcceptance>>>> = {};
   /** When m3 last moved to a new address, and the first ID that was created afterwards. */
   moved: { readonly atMs: number; readonly firstId: string } | undefined;
   /** For each batch that an operator has given up and then wanted again: the time of that change of mind. */

@@ -36,6 +36,7 @@ export type IdentifyOptions = {
 };
 
 const BUCKET_MS = 300_000;
+const COMPARISONS_MAX = 4;
 /** No further store can change an answer with this evidence. */
 const FINAL: readonly Identity["evidence"][] = ["accepted", "rebuilt", "copy"];
 
@@ -82,9 +83,12 @@ export async function identifyCluster(cluster: RunningCluster, options: Identify
   if (quick.evidence === "same-data" && options.isUrgent === true) return quick;
 
   const isOwn = (await isSiteCluster?.(database, clusterId).catch(() => undefined)) ?? noted;
-  const { original } = judge(local, isOwn);
-  if (isOwn === undefined && original?.path !== undefined && (await options.hasNamedRowsOf?.(original.path)) === true)
+  // Each comparison can bring an earlier line of data into question, if the site has begun a new one more than once.
+  for (let round = 0; round < COMPARISONS_MAX && isOwn === undefined; round++) {
+    const { original } = judge(local, isOwn);
+    if (original?.path === undefined || (await options.hasNamedRowsOf?.(original.path)) !== true) break;
     contained.push(...entries.flatMap((entry) => (hasSameData(entry, original) && entry.clusterId) || []));
+  }
   const recorded = judge(local, isOwn);
   const isConfirmed = recorded.answer === "yes" && recorded.evidence !== "first" && !isThorough;
   if (openBucket === undefined || isConfirmed || FINAL.includes(recorded.evidence)) return recorded;

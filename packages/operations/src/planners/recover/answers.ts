@@ -27,8 +27,8 @@ const PAIR_MS = 3_600_000;
 export function withAnswers(situations: readonly Situation[], decisions: readonly Decision[]): Decision[] {
   const sides = situations.map((situation, at) => sidesInQuestion(situation, decisions[at]?.outcome.questions ?? []));
   // Southbound is not asked about while it is open what becomes of Northbound.
-  const firstOpen = decisions.findIndex((decision, at) => isUnsettled(decision) || (sides[at]?.length ?? 0) > 1);
-  const askedAt = (sides[firstOpen]?.length ?? 0) > 1 ? firstOpen : -1;
+  const firstOpen = decisions.findIndex((decision, at) => isUnsettled(decision) || isChoice(sides[at]));
+  const askedAt = isChoice(sides[firstOpen]) ? firstOpen : -1;
   const [asked, south] = askedAt < 0 ? [] : situations.slice(askedAt);
   if (asked === undefined) return decisions.map((decision, at) => ({ ...decision, sides: sides[at] }));
 
@@ -50,6 +50,12 @@ export function withAnswers(situations: readonly Situation[], decisions: readonl
 /** Returns the word that `--keep` takes for a side. */
 export function nameOf({ id, kept }: Side): string {
   return kept.source === undefined ? kept.clusterId.slice(0, 8) : baseName(id);
+}
+
+/** The members' own files alone are no choice: the operator must then look for a backup elsewhere, or accept them. */
+function isChoice(sides: readonly Side[] = []): boolean {
+  const [first, second] = sides;
+  return second !== undefined || first?.isOutrunning === true;
 }
 
 function isUnsettled(decision: Decision): boolean {

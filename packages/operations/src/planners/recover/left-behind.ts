@@ -4,7 +4,7 @@ import { endsWorking, isSavedFile, type Outcome } from "../../steps/decision.ts"
 import { clustersOf } from "../../survey/clusters.ts";
 import { type Copies, type Copy, copyOf, lastWriteOn, sourceOf } from "../../survey/copies.ts";
 import { lastIndexOf, type Server } from "../../survey/server.ts";
-import type { Situation } from "../../survey/situation.ts";
+import { checkedLeader, type Situation } from "../../survey/situation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { isAccepted } from "./repair.ts";
 import { contendingFiles } from "./unused-files.ts";
@@ -89,14 +89,16 @@ function preparedLeftBehind(situation: Situation, source: Source, nowMs: number)
 
 /** Returns the backup whose data a cluster does not continue. `index` is the end of its log, if that counts. */
 function backupAhead(situation: Diagnosis, clusterId: string, index: number | undefined, nowMs: number): Copy[] {
-  const { key, database, options, leader } = situation;
+  const { key, database, options, acceptance } = situation;
   const saved = options.history?.databases[database];
   const acceptedMs = saved?.clusterId === clusterId ? saved.acceptedMs : undefined;
-  const ofServer = index !== undefined && leader?.clusterId === clusterId ? options.continuity?.[key] : undefined;
+  const acceptedIndex = acceptance?.acceptedMs === acceptedMs ? acceptance?.index : undefined;
+  const isChecked = index !== undefined && checkedLeader(situation)?.clusterId === clusterId;
+  const ofServer = isChecked ? options.continuity?.[key] : undefined;
   const ofFiles = checkContinuity({
     served: { database, clusterId, atMs: nowMs, index },
     backups: options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId)?.recent ?? [],
-    acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs },
+    acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs, index: acceptedIndex },
   });
   const continuity = ofServer?.answer === "no" ? ofServer : ofFiles;
   if (continuity.answer !== "no") return [];

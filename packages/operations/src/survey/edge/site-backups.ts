@@ -12,7 +12,7 @@ import {
 import { type DatabaseKey, HERE, type Site } from "@ovnha/cluster/internal/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
-import type { Situation } from "../situation.ts";
+import { checkedLeader, type Situation } from "../situation.ts";
 import type { ClusterBackups } from "../survey.ts";
 import type { OffsiteBackups } from "./offsite-backups.ts";
 
@@ -91,11 +91,12 @@ export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, obs
  */
 export async function continuityOf(
   site: SearchedSite,
-  { database, leader, options }: Situation,
+  situation: Situation,
   isOutage: boolean,
   signal: AbortSignal | undefined,
 ): Promise<Continuity> {
-  const clusterId = leader?.clusterId;
+  const { database, options } = situation;
+  const clusterId = checkedLeader(situation)?.clusterId;
   const { acceptedMs } = options.history?.databases[database] ?? {};
   const openBucket = isOutage ? undefined : site.bucket?.openForComparison;
   return await readContinuity(

@@ -6,7 +6,7 @@ import { clustersOf } from "../clusters.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
-import { isBeingReplaced, mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
+import { checkedLeader, isBeingReplaced, mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
 import type { ClusterBackups, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { backupsBeforeCut } from "./backups-before-cut.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
@@ -86,9 +86,10 @@ export class SiteFiles {
   async #checkContinuity(situations: readonly Situation[]): Promise<void> {
     const isOutage = !situations.every(isServing);
     for (const situation of situations) {
-      const { key, database, leader, options } = situation;
+      const { key, database, options } = situation;
+      const leader = checkedLeader(situation);
       const question = `${leader?.clusterId} ${options.history?.databases[database]?.acceptedMs}`;
-      if (!isServing(situation)) this.#continuity.delete(key);
+      if (leader === undefined && !isServing(situation)) this.#continuity.delete(key);
       else if (this.#continuity.get(key)?.question !== question)
         this.#continuity.set(key, {
           question,
