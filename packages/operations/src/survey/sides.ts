@@ -18,6 +18,8 @@ export type Side = {
   readonly at: string;
   readonly path: string;
   readonly sizeBytes: number;
+  /** It is a backup that has more log entries than the files which the members have of its cluster. */
+  readonly isOutrunning?: boolean | undefined;
   /** The rows that clients have stored. */
   readonly rows: number | undefined;
   /** For a backup, the time at which it was taken. In ms since 1970. */
@@ -81,6 +83,7 @@ function bestOfCluster(situation: Situation, id: string, others: readonly string
     saved && {
       ...saved,
       id: isDamaged ? saved.path : id,
+      isOutrunning: usable.length > 0,
       kept: { clusterId: id, ...(saved.at === HERE && { backup: saved.path }) },
     }
   );
