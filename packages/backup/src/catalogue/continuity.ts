@@ -24,7 +24,7 @@ export type ServedData = Subject & {
   readonly history?: { readonly length: number; readonly lacks: readonly string[] } | undefined;
   /** The leader's term, the index at which its log ended when it was elected, and when that was, in ms since 1970. */
   readonly election?: { readonly term: number; readonly index: number; readonly atMs?: number | undefined } | undefined;
-  /** It lacks rows of the previous backup. They are compared only if the global rows differ. */
+  /** It lacks rows of the previous backup. They are compared only if `needsRowComparison` says so. */
   readonly lacksNamedRows?: boolean | undefined;
 };
 
@@ -120,8 +120,9 @@ function proofInServer(served: ServedData, backup: CatalogueEntry): string | und
   // A backup reads its term before its rows, so an election between the two must not count.
   const { term } = backup.manifest?.cluster ?? {};
   if (election === undefined || term === undefined) return undefined;
-  // Older files use the same term numbers again, so an election in the backup's own term counts too, if its time is known.
-  const isElectedLater = election.atMs === undefined ? term !== election.term : election.atMs > backup.endMs;
+  const isElectedLater = (election.atMs ?? Number.POSITIVE_INFINITY) > backup.endMs;
+  // Older files use the same term numbers again. But the election's time is wrong after a clock has jumped, so rows must be missing too.
+  if (term === election.term && served.lacksNamedRows !== true) return undefined;
   if (!isElectedLater || election.index >= backup.index) return undefined;
   return `the log index went back from ${backup.index} to ${election.index}`;
 }
@@ -230,8 +231,15 @@ function isChosenSince(served: ServedData, backup: CatalogueEntry): boolean {
   return backup.clusterId !== served.clusterId && served.isChosen === true;
 }
 
+/** Returns whether only the rows can show if the served data continues a backup. */
+export function needsRowComparison(served: ServedData, backup: CatalogueEntry): boolean {
+  if (hasOtherGlobalRow(served, backup)) return served.isChosen !== true || backup.clusterId === served.clusterId;
+  const { term, atMs = Number.NaN } = served.election ?? {};
+  return backup.clusterId === served.clusterId && term === backup.manifest?.cluster?.term && atMs > backup.endMs;
+}
+
 /** Returns whether the served data was not made from the backup's, as after a wipe or `ovsdb-client restore`. */
-export function hasOtherGlobalRow(served: Subject, backup: Subject): boolean {
+function hasOtherGlobalRow(served: Subject, backup: Subject): boolean {
   return backup.globalRow !== undefined && backup.globalRow !== served.globalRow;
 }
 

@@ -7,16 +7,25 @@ import { count, print } from "../terminal/text.ts";
 /** The names of lost rows fill at most one line. */
 const EXAMPLES_WIDTH_MAX = 72;
 
+const CAUSES = {
+  "data-lost": "has lost data, as by a rollback or a mass deletion:",
+  "several-clusters": "has had several clusters, as after a disk wipe or reinstallation:",
+};
+
+const ADVICE = `The order is by lost rows only, so check their names. Later writes to the other
+data are lost too. No file is deleted, and \`ovnha undelete\` can copy rows back.
+`;
+
 /** Prints the sides, and then the numbered answers. `commandFor` returns the command line that gives an answer. */
 export function printChoice(
   terminal: Terminal,
-  { database, answers }: DataChoice,
+  { database, cause, answers }: DataChoice,
   commandFor: (answer: DataAnswer) => string,
 ): void {
   const { bold } = colours(terminal);
   const letters = new Map(answers.map(({ keep: [name = ""] }, at) => [name, String.fromCodePoint(65 + at)]));
   const letterOf = (name = ""): string => letters.get(name) ?? "?";
-  print(terminal, `${bold(`Choose the ${database.replace("OVN_", "")} data that your site continues with.`)}\n`);
+  print(terminal, `${database.replace("OVN_", "")} ${CAUSES[cause]}\n`);
   for (const answer of answers) {
     const place = answer.place.replace(/^./, (first) => first.toUpperCase());
     print(terminal, `  ${bold(letterOf(answer.keep[0]))}  ${visibleLine(place)}\n     ${factsOf(answer)}\n`);
@@ -26,7 +35,7 @@ export function printChoice(
     print(terminal, `${bold(`${at + 1}. Keep ${letterOf(answer.keep[0])}.`)} ${lossOf(answer, letterOf)}\n`);
     terminal.out(`     ${commandFor(answer)}\n`);
   }
-  print(terminal, "No answer deletes a file. `ovnha undelete` can copy lost rows back later.\n");
+  print(terminal, ADVICE);
 }
 
 function factsOf({ rows, lastWriteMs, beganEmptyMs }: DataAnswer): string {
@@ -41,7 +50,7 @@ function lossOf({ losses }: DataAnswer, letterOf: (name: string) => string): str
   const parts = real.map(({ from, count: rows }) =>
     rows === undefined ? `the changes that only ${letterOf(from)} has` : `${count(rows, "row")} of ${letterOf(from)}`,
   );
-  const names = namesOf(real.flatMap(({ examples = [] }) => examples));
+  const names = namesOf([...new Set(real.flatMap(({ examples = [] }) => examples))]);
   const isComplete = names.length === real.reduce((sum, loss) => sum + (loss.count ?? 0), 0);
   const examples = names.length === 0 ? "." : `${isComplete ? "" : ", such as"}:\n   ${names.join(", ")}`;
   return `You lose ${parts.join(" and ")}${examples}`;

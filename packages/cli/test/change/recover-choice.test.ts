@@ -20,7 +20,11 @@ function answersFor(sides: number, count: number, examples: string[]): DataAnswe
 function screenOf(answers: DataAnswer[], flags: Parameters<typeof printOpenQuestions>[3]): string[] {
   const terminal = fakeTerminal({ isTerminal: true, columns: 80, environment: { NO_COLOR: "1" } });
   const blockers = [{ code: "SECOND_CLUSTER", text: "[nb] split", remedy: "run `ovnha recover --keep a`" }] as const;
-  const plan = { blockers, questions: blockers, choice: { database: "OVN_Northbound", answers } };
+  const plan = {
+    blockers,
+    questions: blockers,
+    choice: { database: "OVN_Northbound", cause: "several-clusters", answers },
+  };
   printSummary(terminal, plan as unknown as RecoveryPlan, { causes: [], notices: [] }, flags);
   printOpenQuestions(terminal, plan as unknown as RecoveryPlan, blockers, flags);
   return terminal.text().trimEnd().split("\n");

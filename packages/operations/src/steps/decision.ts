@@ -99,6 +99,8 @@ export interface Question extends PlanFinding {
 /** The question of which data is the site's. */
 export type DataChoice = {
   readonly database: string;
+  /** `data-lost`: all sides are of one cluster, which was rolled back or emptied. */
+  readonly cause: "data-lost" | "several-clusters";
   /** The one that loses least is first. */
   readonly answers: readonly DataAnswer[];
 };

@@ -1,6 +1,6 @@
 /** Conditions on the files of members. They keep a plan from acting on what was true when it was made. */
-import type { DiskFacts, MemberObservation } from "@ovnha/cluster/core";
-import { type DatabaseView, diskOf, statusOf } from "@ovnha/cluster/internal/core";
+import type { ClusterStatus, DiskFacts } from "@ovnha/cluster/core";
+import { type DatabaseView, diskOf } from "@ovnha/cluster/internal/core";
 import type { Condition } from "../plan/condition.ts";
 
 export type FileCondition = Extract<Condition, { readonly type: "has-file" | "same-cluster" | "no-newer-file" }>;
@@ -38,7 +38,7 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
     const { term = 0 } = leader.status;
     const isDeposed = members.some((one) => one.clusterId === leader.clusterId && (one.status?.term ?? 0) > term);
     if (isDeposed && (file?.lastTerm ?? 0) > term) return undefined;
-    const isAhead = (file?.commitIndex ?? 0) > sharedUntil(leader.seen, disk, leader.status.log.end - 1);
+    const isAhead = (file?.commitIndex ?? 0) > sharedUntil(leader.status, file?.lastTerm, leader.status.log.end - 1);
     return isAhead
       ? { why: `${member} has committed log entries that the leader, ${leader.member}, would overwrite` }
       : undefined;
@@ -68,22 +68,14 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
       };
 }
 
-/** A file's time has whole seconds, and the offset of its host's clock is known only roughly. In ms. */
-const FILE_TIME_MARGIN_MS = 3_000;
-
-/** Returns the last index that a member's log can share with the leader's, which ends at `lastIndex`. */
+/** Returns the last index that a log which ends in `lastTerm` can share with the leader's, which ends at `lastIndex`. */
 export function sharedUntil(
-  leader: MemberObservation | undefined,
-  disk: DiskFacts | undefined,
+  leader: ClusterStatus | undefined,
+  lastTerm: number | undefined,
   lastIndex: number,
 ): number {
-  const status = leader && statusOf(leader);
   // A leader never advances its own next_index, so that is where its term began.
-  const termBegan = status?.servers?.find(({ isSelf }) => isSelf)?.nextIndex;
-  const { lastTerm, modifiedMs = Number.NaN } = disk?.file ?? {};
-  // Members that return from disk snapshots use the same term numbers again, so a file from before the election is of another term.
-  const electedMs = (leader?.status?.atMs ?? Number.NaN) - (status?.electionWon?.agoMs ?? Number.NaN);
-  const predatesTerm = modifiedMs - (disk?.clockOffsetMs ?? 0) + FILE_TIME_MARGIN_MS < electedMs;
-  const isOfAnotherTerm = lastTerm !== undefined && (lastTerm !== status?.term || predatesTerm);
+  const termBegan = leader?.servers?.find(({ isSelf }) => isSelf)?.nextIndex;
+  const isOfAnotherTerm = lastTerm !== undefined && lastTerm !== leader?.term;
   return termBegan !== undefined && isOfAnotherTerm ? Math.min(lastIndex, termBegan - 1) : lastIndex;
 }

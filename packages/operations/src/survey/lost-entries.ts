@@ -24,8 +24,8 @@ export function rollbackOf({ options, database, clusterId, leader, servers }: Si
   const saved = cutTo === undefined ? [] : [{ cutTo, intactMs: Math.max(atMs, ...copiedMs) }];
   const inFiles = servers
     .filter((server) => server.clusterId === clusterId && server.state !== "answers")
-    .flatMap(({ committed, disk, file }) => {
-      const shared = sharedUntil(leader.view.seen, disk, lastIndexOf(leader));
+    .flatMap(({ committed, log, file }) => {
+      const shared = sharedUntil(leader.view.status, log.term, lastIndexOf(leader));
       return committed > shared ? [{ cutTo: shared, intactMs: file?.lastWriteMs ?? 0 }] : [];
     });
   const all = [...saved, ...inFiles];

@@ -106,33 +106,42 @@ function onMembers(servers: readonly Server[]): SideFile {
   return { servers, at: newest?.name ?? "", path, sizeBytes, lastWriteMs };
 }
 
-function bestSavedFile(
-  { key, options, prepared, lineage }: Situation,
-  id: string,
-): (SideFile & Pick<Side, "rows">) | undefined {
-  const summary = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === id);
-  const listed = summary && { at: HERE, path: summary.path, sizeBytes: 0, takenMs: summary.lastMs };
+type SavedFile = Pick<SourceFacts, "at" | "path" | "sizeBytes" | "takenMs"> & Pick<Side, "rows">;
+
+function bestSavedFile(situation: Situation, id: string): (SideFile & Pick<Side, "rows">) | undefined {
+  const { key, options, prepared, lineage } = situation;
   const read = [...savedFiles(key, options), ...prepared].filter(
     (file) => file.cid === id || (file.at !== HERE && lineage.sourceOfUnused(file)?.clusterId === id),
   );
-  const candidates: Pick<SourceFacts, "at" | "path" | "sizeBytes" | "takenMs">[] = [
-    ...read.filter(({ problems }) => problems.length === 0),
-    ...(listed === undefined || read.some(({ path, passedOver }) => path === listed.path || passedOver?.length)
-      ? []
-      : [listed]),
+  const isRuledOut = (path: string): boolean =>
+    read.some((file) => file.path === path || file.passedOver?.some((text) => text.startsWith(path)));
+  const candidates: SavedFile[] = [
+    ...read.filter(({ problems }) => problems.length === 0).map((file) => ({ ...file, rows: rowsIn(situation, file) })),
+    ...listedBackups(situation, id).filter(({ path }) => !isRuledOut(path)),
   ];
   const [best] = candidates.toSorted((a, b) => b.takenMs - a.takenMs);
   if (best === undefined) return undefined;
-  const counts = read.find((file) => file === best)?.rows;
-  const rows = best.at === HERE ? counts && clientRows(key, counts) : options.rows?.[key]?.[id];
-  return {
-    servers: [],
-    at: best.at,
-    path: best.path,
-    sizeBytes: best.sizeBytes,
-    lastWriteMs: best.takenMs,
-    rows: rows ?? summary?.clientRows,
-  };
+  const { at, path, sizeBytes, takenMs, rows } = best;
+  return { servers: [], at, path, sizeBytes, lastWriteMs: takenMs, rows };
+}
+
+function rowsIn({ key, options }: Situation, { cid = "", at, rows }: SourceFacts): number | undefined {
+  if (rows !== undefined) return clientRows(key, rows);
+  return at === HERE || options.clusters?.[key]?.[cid]?.isOfBackup === true ? undefined : options.rows?.[key]?.[cid];
+}
+
+/** Returns a cluster's latest backups as the catalogue knows them. Only a full backup's manifest has row counts. */
+function listedBackups({ key, options }: Situation, id: string): SavedFile[] {
+  const summary = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === id);
+  if (summary === undefined) return [];
+  const { recent = [], path, lastMs, clientRows: rows } = summary;
+  const entries = recent.map(({ path, endMs, manifest }) => ({
+    path,
+    takenMs: endMs,
+    rows: manifest && clientRows(key, manifest.rows),
+  }));
+  const latest = entries.some((entry) => entry.path === path) ? [] : [{ path, takenMs: lastMs, rows }];
+  return [...entries, ...latest].map((entry) => ({ ...entry, at: HERE, sizeBytes: 0 }));
 }
 
 function isUsable({ file, flaw }: Server): boolean {

@@ -7,7 +7,7 @@ import type { Backups, SavedFile } from "./backups.ts";
 import { Machine } from "./commands.ts";
 import { type Copy, copiesOf, describeCopy as describe, type Outcome, outcomeOf } from "./copies.ts";
 import { forbiddenLosses, missingFrom } from "./oracle.ts";
-import { type Data, rowsOf, type World } from "./world.ts";
+import type { Data, World } from "./world.ts";
 
 /** `kind` is the same for similar violations, and `detail` names the files and the writes. */
 export type Violation = { readonly kind: string; readonly detail: string };
@@ -98,7 +98,10 @@ export class Checks {
       const copies = this.#visible("nb");
       const hasAll = (kept: Copy): boolean =>
         copies.every((copy) => missingFrom({ world: this.#world, key: "nb", kept }, copy).length === 0);
-      const hasRival = !copies.some((copy) => copy.kind === "in use" && hasAll(copy));
+      const complete = copies.find((copy) => copy.kind === "in use" && hasAll(copy));
+      const isBehind = (copy: Copy): boolean =>
+        copy.hasLeader && copy.clusterId === complete?.clusterId && !hasAll(copy);
+      const hasRival = complete === undefined || copies.some(isBehind);
       if (question?.text.startsWith("[nb") && hasRival)
         this.report("recover asks about the data, but offers no answer", question.text);
       return;
@@ -109,7 +112,9 @@ export class Checks {
     const copies = this.#visible("nb");
     const isRight = (kept: Copy | undefined): boolean =>
       forbiddenLosses({ world: this.#world, key: "nb", kept, discardedNorthbound: [] }, copies).length === 0;
-    const right = copies.find(isRight);
+    const right = copies.find((kept) =>
+      copies.every((copy) => missingFrom({ world: this.#world, key: "nb", kept }, copy).length === 0),
+    );
     if (right !== undefined && !results.some(({ kept }) => isRight(kept)))
       this.report(
         "no answer keeps the right data",
@@ -171,17 +176,16 @@ export class Checks {
         this.report("a hint replaces a working cluster with a file that a plan has left", remedy);
   }
 
+  /** Saved state may bring back an earlier Southbound that another machine would not miss, but Northbound must be the same. */
   #compareMachines(withState: Recovery, without: Recovery): void {
     if (withState.asks || without.asks) return;
-    for (const key of DATABASE_KEYS) {
-      const [one, other] = [withState.outcomes[key].kept, without.outcomes[key].kept];
-      const hasWrites = [one, other].some((copy) => (copy?.data.writes.length ?? 0) > 0);
-      if (hasWrites && !isSameData(one?.data, other?.data))
-        this.report(
-          "recover chooses differently without saved state",
-          `${DATABASE_NAMES[key]} continues with ${describe(one)}, and without saved state with ${describe(other)}.`,
-        );
-    }
+    const [one, other] = [withState.outcomes.nb.kept, without.outcomes.nb.kept];
+    const hasWrites = [one, other].some((copy) => (copy?.data.writes.length ?? 0) > 0);
+    if (hasWrites && !isSameData(one?.data, other?.data))
+      this.report(
+        "recover chooses differently without saved state",
+        `Northbound continues with ${describe(one)}, and without saved state with ${describe(other)}.`,
+      );
   }
 
   /** Neither the catalogue nor the saved state may switch from the data that a correct recovery keeps to a cluster that it discards. */
@@ -201,9 +205,11 @@ export class Checks {
         const { doubt, identity } = await this.#backups.label(key, file);
         const answer = doubt === undefined ? "yes" : identity === "unknown" ? "unknown" : "no";
         this.reached.add(`catalogue answers ${answer} for a discarded cluster`);
-        // Without any port, a Southbound that the chassis have refilled is as good as the original.
+        // A cluster that has been refilled with every row may be backed up.
+        const { data: original = file.data } = kept ?? {};
         const hasAll =
-          key === "sb" && rowsOf(file.data) >= rowsOf(kept?.data ?? file.data) && kept?.data.derivedRows === 0;
+          original.writes.every(({ batch }) => file.data.writes.some((write) => write.batch === batch)) &&
+          file.data.derivedRows >= original.derivedRows;
         if (isBackedUp && answer === "yes" && !hasAll)
           this.report("the catalogue confirms a cluster that recover discards", detail);
         if (before[key] === line && savedLine(key) === file.data.line)

@@ -32,7 +32,7 @@ export type Event =
   /** ovnha replaces m3 with a host at a new address. */
   | { readonly type: "replace member" }
   | { readonly type: "host down"; readonly member: number }
-  | { readonly type: "hosts up" }
+  | { readonly type: "hosts up"; readonly staysStopped?: boolean }
   | { readonly type: "compact"; readonly databases: Databases }
   /** A wipe of one database removes its files. `keepsLockFiles`: only the database files are removed, also if both are. */
   | {

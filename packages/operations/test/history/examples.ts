@@ -105,6 +105,10 @@ export const EXAMPLES: Readonly<Record<string, History>> = {
     [write(20), backup, restore("foreign", "the start of the move")],
     [{ type: "wipe", members: ALL, databases: BOTH, keepsLockFiles: true }],
   ),
+  "a machine that has seen the lost writes finds them on the only member that was not rolled back": history(
+    [write(20), snapshot, write(30), doctor, { type: "host down", member: 3 }],
+    [wipe([1, 2]), { type: "hosts up", staysStopped: true }, returnDisks(1, 2)],
+  ),
   "an answer for the backup of a rolled-back cluster is interrupted after its first rename": history(
     [write(20), snapshot, write(30), backup, hours(1)],
     [wipe(ALL), returnDisks(1, 2, 3), write(60), { type: "answer", which: "last", until: "the first rename" }],

@@ -152,7 +152,10 @@ const variation = fc.oneof(...Object.values(EXAMPLES).map(variationOf));
 
 /** A machine that has known the former cluster expects an acceptance, as the manual says. */
 const afterNewCluster = weighted([1, event("accept clusters")], [2, event("lose saved state")]);
-/** A past after which nobody can doubt which data is the site's. */
+/**
+ * A past after which nobody can doubt which data is the site's. If rows are deleted between `ovsdb-client restore` and the backups
+ * around it, nothing shows that the restore has not lost them, so that is no such past.
+ */
 const plainPast = inOrder(
   installation,
   schedules,
@@ -160,8 +163,19 @@ const plainPast = inOrder(
     weighted(
       [6, use],
       [1, inOrder(event("manual rebuild"), afterNewCluster)],
-      [1, inOrder(event("dump"), event("client restore"))],
-      [1, inOrder(event("dump"), wipe(fc.constant(ALL)), bootstrap, event("client restore"), afterNewCluster, backup)],
+      [1, inOrder(backup, event("dump"), event("client restore"), backup)],
+      [
+        1,
+        inOrder(
+          backup,
+          event("dump"),
+          wipe(fc.constant(ALL)),
+          bootstrap,
+          event("client restore"),
+          afterNewCluster,
+          backup,
+        ),
+      ],
       [1, inOrder(wipe(majority), maybe(bootstrap), finishedRecovery)],
       [1, inOrder(backup, use, event("restore", { source: oneOf("last backup"), until: oneOf("the end") }))],
     ),

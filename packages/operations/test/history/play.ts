@@ -119,7 +119,7 @@ class Player {
       case "host down":
         return Object.assign(world.members[event.member - 1]!, { isDown: true, runs: { nb: false, sb: false } });
       case "hosts up":
-        return this.#startHosts();
+        return this.#startHosts(event);
       case "compact":
         return this.#compact(event);
       case "wipe":
@@ -238,11 +238,11 @@ class Player {
     return true;
   }
 
-  #startHosts(): boolean {
+  #startHosts({ staysStopped }: Of<"hosts up">): boolean {
     const down = this.world.members.filter(({ isDown }) => isDown);
     for (const member of down) {
       member.isDown = false;
-      for (const key of DATABASE_KEYS) this.world.start(member, key);
+      for (const key of staysStopped ? [] : DATABASE_KEYS) this.world.start(member, key);
     }
     return down.length > 0;
   }

@@ -113,6 +113,7 @@ export class World {
   moved: { readonly atMs: number; readonly firstId: string } | undefined;
   /** For each batch that an operator has given up and then wanted again: the time of that change of mind. */
   #regretted: Record<DatabaseKey, Map<Batch, number>> = { nb: new Map(), sb: new Map() };
+  #served = new Set<Batch>();
   #leaders = new Set<string>();
   #ids = 0;
 
@@ -224,6 +225,7 @@ export class World {
           quorum,
           isElected ? { term: term + 1, index: index + 1, election: { atMs: this.nowMs, index } } : {},
         );
+        for (const { batch } of quorum.file.data.writes) this.#served.add(batch);
         leaders.add(`${serverId} ${term + Number(isElected)}`);
       }
     }
@@ -237,15 +239,20 @@ export class World {
     this.wanted[key] = batches;
   }
 
-  /** A file from before an operator gave a write up cannot show that the operator has changed their mind since. */
+  /**
+   * A file from before an operator gave a write up cannot show that the operator has changed their mind since. The rows of a dump are
+   * no acknowledged writes of this site until it has served them.
+   */
   isWanted(key: DatabaseKey, batch: Batch, servedMs: number): boolean {
+    if (!this.#served.has(batch)) return false;
     return this.wanted[key].has(batch) && servedMs >= (this.#regretted[key].get(batch) ?? 0);
   }
 
   /** Returns the site to its present state when the result is disposed of. */
   fork(): Disposable {
     const { nowMs, wanted, lines, acceptances } = this;
-    const [leaders, regretted] = [this.#leaders, this.#regretted];
+    const [leaders, regretted, served] = [this.#leaders, this.#regretted, this.#served];
+    this.#served = new Set(served);
     const members = this.members.map(({ disk, runs }) => ({ disk, runs: { ...runs } }));
     this.wanted = { ...wanted };
     this.lines = new Map(lines);
@@ -253,7 +260,7 @@ export class World {
     return {
       [Symbol.dispose]: () => {
         Object.assign(this, { nowMs, wanted, lines, acceptances });
-        [this.#leaders, this.#regretted] = [leaders, regretted];
+        [this.#leaders, this.#regretted, this.#served] = [leaders, regretted, served];
         for (const [at, member] of this.members.entries()) Object.assign(member, members[at]);
       },
     };

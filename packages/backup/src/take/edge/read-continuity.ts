@@ -5,8 +5,8 @@ import { previousOf } from "../../catalogue/baseline.ts";
 import {
   type Continuity,
   checkContinuity,
-  hasOtherGlobalRow,
   type LossAcceptance,
+  needsRowComparison,
   recentBackups,
   type ServedData,
 } from "../../catalogue/continuity.ts";
@@ -101,8 +101,7 @@ async function readServed(
   const isChosen = running.isChosen === true || (read.index ?? 0) >= REBUILT_INDEX_MIN;
   const served = { ...read, isChosen, counted: running.counted ?? read.counted };
   const previous = previousOf(served, backups);
-  if (previous === undefined || !hasOtherGlobalRow(served, previous)) return served;
-  if (isChosen && previous.clusterId !== clusterId) return served;
+  if (previous === undefined || !needsRowComparison(served, previous)) return served;
   return { ...served, lacksNamedRows: (await hasNamedRowsOf(previous.path, servers, running, signal)) === false };
 }
 

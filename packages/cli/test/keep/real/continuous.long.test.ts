@@ -81,14 +81,11 @@ describe.skipIf(realOvs() === "skip")("ovnha recover restores the continuous bac
     await expectEveryWriteBack(lab);
   });
 
-  test("over a completely refilled cluster only with a flag, because that may be a manual restore", async () => {
+  test("over a completely refilled cluster, which has no row of its own", async () => {
     await using lab = await startLoopback({ databases: ["nb"], switches: SWITCHES });
     await backUp(lab);
     await bootstrap(lab, SWITCHES);
     for (const member of ["m2", "m3"]) await lab.server(member).join();
-    const { code, out, err } = await recover(lab);
-    expect((out + err).replace(/\s+/g, " ")).toContain("ovnha recover --accept second-cluster");
-    expect(code).not.toBe(0);
-    await expectEveryWriteBack(lab, "--accept", "second-cluster");
+    await expectEveryWriteBack(lab);
   });
 });

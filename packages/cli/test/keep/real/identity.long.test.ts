@@ -131,9 +131,8 @@ describe.skipIf(realOvs() === "skip")("machines agree through the members", { ti
     await bootstrap(lab, standalone);
     await untilState(keeper, "needs-person");
 
-    const advice = await run(lab, "laptop", "recover --yes", 1);
-    expect(advice).toContain("ovnha accept");
-    expect(advice).not.toMatch(/expected\.clusterIds|recover [^`]*--accept second-cluster/);
+    // The restored Northbound has every row of those files, so it stays.
+    expect(await run(lab, "laptop", "recover --dry-run", 0)).not.toContain("[nb");
     await run(lab, "laptop", "accept --yes", 0);
     await untilState(keeper, "idle");
     for (const machine of ["colleague", "new"]) await run(lab, machine, "status", 0);

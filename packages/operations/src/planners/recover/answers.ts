@@ -8,12 +8,15 @@ import {
   type Decision,
   hasQuestion,
   isInDoubt,
+  isSavedFile,
   type Question,
 } from "../../steps/decision.ts";
 import { clustersOf, hasLeader } from "../../survey/clusters.ts";
 import { namesOf } from "../../survey/server.ts";
 import { type Side, sidesOf } from "../../survey/sides.ts";
 import type { Situation } from "../../survey/situation.ts";
+import type { ClusterFacts } from "../../survey/survey.ts";
+import { chooseSource } from "./source.ts";
 import { timeText } from "./time-text.ts";
 import { contendingFiles } from "./unused-files.ts";
 
@@ -36,7 +39,8 @@ export function withAnswers(situations: readonly Situation[], decisions: readonl
   const answers = (sides[askedAt] ?? [])
     .map((side, _at, all) => answerFor(asked, side, all, south && partnerOf(side, south, partners)))
     .sort((a, b) => a.lostRows - b.lostRows || (b.lastWriteMs ?? 0) - (a.lastWriteMs ?? 0));
-  const choice = { database: asked.database, answers };
+  const isOneCluster = new Set(sides[askedAt]?.map(({ kept }) => kept.clusterId)).size === 1;
+  const choice = { database: asked.database, cause: isOneCluster ? "data-lost" : "several-clusters", answers } as const;
   return decisions.map((decision, at) => {
     if (at < askedAt) return decision;
     const questions = decision.outcome.questions.map((one) => (one.rivals ? withRemedy(one, choice) : one));
@@ -64,9 +68,27 @@ function isUnsettled(decision: Decision): boolean {
 
 function sidesInQuestion(situation: Situation, questions: readonly Question[]): Side[] {
   const rivals = questions.flatMap(({ rivals = [] }) => rivals);
-  return rivals.length === 0
-    ? []
-    : sidesOf(situation, [situation.clusterId ?? [], rivals, situation.alternatives].flat());
+  if (rivals.length === 0) return [];
+  const sides = sidesOf(situation, [ownSide(situation), rivals, situation.alternatives].flat());
+  return sides.filter((side) => !sides.some((other) => isOutdatedBy(situation, side, other)));
+}
+
+/** Returns the ID of the data with which a plan would continue. If the site's cluster has left no file, that is the latest backup. */
+function ownSide(situation: Situation): string[] {
+  const { key, clusterId, options } = situation;
+  const { source, restore } = chooseSource(situation);
+  if (restore !== undefined && source !== undefined && isSavedFile(source)) return [source.cid ?? ""];
+  if (clusterId === undefined) return [];
+  if (sidesOf(situation, [clusterId]).length > 0) return [clusterId];
+  const backedUp = (options.clusterBackups?.[key] ?? []).toSorted((a, b) => b.lastMs - a.lastMs);
+  return backedUp.slice(0, 1).map((summary) => summary.clusterId);
+}
+
+/** A backup is not worth an answer if a stopped member's file of the same cluster has all its rows. */
+function isOutdatedBy({ options }: Situation, backup: Side, file: Side): boolean {
+  const isSameCluster = backup.kept.clusterId === file.kept.clusterId;
+  const isPair = backup.servers.length === 0 && file.servers.length > 0 && file.kept.source !== undefined;
+  return isSameCluster && isPair && options.uniqueRows?.[backup.id]?.[file.id]?.count === 0;
 }
 
 function allSides(situation: Situation, inQuestion: readonly Side[]): Side[] {
@@ -95,33 +117,39 @@ function partnerOf(north: Side, { clusterId }: Situation, sides: readonly Side[]
 }
 
 function answerFor(situation: Situation, side: Side, all: readonly Side[], partner: Side | undefined): DataAnswer {
-  const { uniqueRows, clusters } = situation.options;
-  const losses = all
-    .filter((other) => other !== side)
-    .map((other) => ({ from: nameOf(other), rows: other.rows, unique: uniqueRows?.[other.id]?.[side.id] }));
-  const {
-    began,
-    bornMs,
-    lastWriteMs = side.lastWriteMs,
-  } = (side.servers.length > 0 && side.kept.source === undefined && clusters?.[situation.key]?.[side.id]) || {};
-  const isNew = began === "empty" && bornMs !== undefined && side.servers.length > 0;
+  const others = all.filter((other) => other !== side);
+  const losses = others.map((other) => ({
+    from: nameOf(other),
+    rows: other.rows,
+    unique: situation.options.uniqueRows?.[other.id]?.[side.id],
+  }));
+  const { began, bornMs = Number.NaN, lastWriteMs } = factsOf(situation, side);
+  const isEarlier = (other: Side): boolean =>
+    (factsOf(situation, other).bornMs ?? other.lastWriteMs ?? bornMs) < bornMs;
   return {
     keep: [side, partner ?? []].flat().map(nameOf),
     place: placeOf(side),
     rows: side.rows,
-    lastWriteMs,
-    beganEmptyMs: isNew ? bornMs : undefined,
+    lastWriteMs: side.lastWriteMs ?? lastWriteMs,
+    beganEmptyMs: began === "empty" && others.some(isEarlier) ? bornMs : undefined,
     lostRows: losses.reduce((sum, { rows = 0, unique }) => sum + (unique?.count ?? rows), 0),
     losses: losses.map(({ from, unique }) => ({ from, ...unique })),
   };
 }
 
+/** Returns what the survey has read from the files of a cluster on the members. */
+function factsOf({ key, options }: Situation, { id, servers }: Side): Partial<ClusterFacts> {
+  const facts = servers.length === 0 ? undefined : options.clusters?.[key]?.[id];
+  return facts === undefined || facts.isOfBackup === true ? {} : facts;
+}
+
 function placeOf({ kept, servers, at, path }: Side): string {
   const cluster = `cluster ${kept.clusterId.slice(0, 8)}`;
-  if (servers.length === 0)
-    return at === HERE ? `the backup ${baseName(path)}` : `a file of ${cluster} that a repair has left on ${at}`;
-  if (kept.source !== undefined) return `the file of ${cluster} on ${at}`;
-  return `${cluster}, ${hasLeader(servers) ? "in service" : "without a leader"} on ${namesOf(servers)}`;
+  if (servers.length === 0 && at === HERE) return `the backup ${baseName(path)} of ${cluster}`;
+  if (servers.length === 0) return `a file of ${cluster} that a repair has left on ${at}`;
+  if (kept.source !== undefined) return `the file of ${cluster} on the stopped member ${at}`;
+  const outage = servers.every(({ state }) => state === "stopped") ? "stopped" : "without a leader";
+  return `${cluster}, ${hasLeader(servers) ? "in service" : outage} on ${namesOf(servers)}`;
 }
 
 function withRemedy(question: Question, { answers }: DataChoice): Question {

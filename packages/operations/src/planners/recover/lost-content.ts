@@ -5,7 +5,8 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import type { Decision, Question } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { backupWithLostEntries } from "../../survey/lost-entries.ts";
-import { ask, type MemberRepair, manualRemedy } from "./repair.ts";
+import { ask, type MemberRepair, manualRemedy, withRival } from "./repair.ts";
+import { memberSide } from "../../survey/sides.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { unusedFiles } from "./unused-files.ts";
 
@@ -68,11 +69,8 @@ export function erasedSouth({ clusters, rows, hadNorthd }: Survey, decisions: re
 }
 
 /** A member that has missed the deletion has the last copy of the rows. Its server would apply the deletion, and compact. */
-export function guardOldRows(
-  { options, database }: Situation,
-  lost: readonly PlanFinding[],
-  repair: MemberRepair,
-): MemberRepair {
+export function guardOldRows(situation: Situation, lost: readonly PlanFinding[], repair: MemberRepair): MemberRepair {
+  const { options, database } = situation;
   const { server } = repair;
   if (lost.length === 0 || repair.kind !== "start" || server.state === "answers") return repair;
   // A file with entries of a later term has followed a log that was cut.
@@ -85,11 +83,12 @@ export function guardOldRows(
       command: ovnha("file inspect", "FILE"),
     },
   ];
-  return ask(
+  const question = ask(
     server,
     repair.problem,
     "NEWER_FILE",
     remedy,
     "the database file may still have the rows that the other members have lost",
   );
+  return withRival(question, memberSide(situation, server));
 }

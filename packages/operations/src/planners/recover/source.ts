@@ -62,14 +62,14 @@ export function chooseSource(situation: Situation): Chosen {
   };
 }
 
-/** If the chosen file has become unusable, no other one takes its place. */
+/** Returns the file that the answer has described. If that is unusable, only another backup of a chosen cluster can take its place. */
 function chosenByOperator(
   { key, options, servers }: Situation,
   spares: readonly SourceFacts[],
 ): Pick<Chosen, "source"> | undefined {
-  const { source: wanted } = options.kept?.[key] ?? {};
-  if (wanted === undefined) return undefined;
-  return { source: servers.find(({ name }) => name === wanted) ?? spares.find(({ path }) => path === wanted) };
+  const { source: wanted, backup } = options.kept?.[key] ?? {};
+  const source = servers.find(({ name }) => name === wanted) ?? spares.find(({ path }) => path === backup);
+  return wanted === undefined && source === undefined ? undefined : { source };
 }
 
 /**
