@@ -76,6 +76,14 @@ test("a rollback is never claimed without one, and is found while the log or the
   );
 });
 
+test("a late election in the backup's own term shows a rollback only if rows are missing, because a clock may have jumped", () => {
+  const election = { term: 3, index: 10, atMs: NOW_MS };
+  const kinds = [true, false].map((lacksNamedRows) =>
+    kindOf({ served: served(switches(30), 500, { election, lacksNamedRows }), backups: [backup(1, switches(30), 50)] }),
+  );
+  expect(kinds).toEqual(["rolled-back", "yes"]);
+});
+
 describe("row counts", () => {
   const backups = [backup(1, switches(200), 500)];
 

@@ -115,7 +115,12 @@ export function sourceOf(database: Database, id: string, nowMs: number): Copies[
 function approvalOf(database: Database, family: readonly string[], nowMs: number): number | undefined {
   const { key, evidence, options } = database;
   const decided = (evidence.decisions ?? []).filter(({ clusterId }) => family.includes(clusterId));
-  const confirmed = family.map((id) => clusterOf(database, id, nowMs)).filter(({ isOnlyFirst }) => !isOnlyFirst);
+  // The choice also takes a rebuilt cluster as confirmed since its lock file's date, which must permit nothing.
+  const confirmed = family
+    .flatMap((id) =>
+      options.accepted?.includes(id) === true ? clusterOf(database, id, nowMs) : (backupsOf(database, id) ?? []),
+    )
+    .filter(({ isOnlyFirst }) => !isOnlyFirst);
   const saved = options.history?.databases[DATABASE_NAMES[key]];
   const times = [
     ...decided.map(({ atMs }) => atMs),

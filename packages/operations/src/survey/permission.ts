@@ -26,7 +26,7 @@ export function unpermittedCopies(copies: Copies): Copy[] {
 /** An unknown time is NaN in these, so that it permits nothing. */
 const REASONS = [isContinued, wasPassedOver, isSmallWipe];
 
-/** The source is at least as new, and it is on the copy's line or has all its named rows. */
+/** The source is at least as new, and it is on the copy's line or has all its rows. */
 function isContinued({ source, sourceHasLeader }: Copies, copy: Copy): boolean {
   const isOlder = (copy.lastWriteMs ?? Number.NaN) <= (source.lastWriteMs ?? Number.NaN);
   if (copy.isOnSourceLine && isOlder) return true;
@@ -43,8 +43,9 @@ function wasPassedOver({ source, northbound }: Copies, { servers, lastWriteMs = 
 }
 
 /**
- * The copy began empty, and has collected little, or only rows that the source has too, as after a controller's refill. It must have been in use for less than a day, unless the original still has a
- * leader. For example, five stray ports that were written in the hour after a wipe may be discarded, but not the ports of a week.
+ * The copy began empty, and has collected little, or only rows that the source has too, as after a controller's refill. It must
+ * have been in use for less than a day, unless the original still has a leader. For example, five stray ports that were written in the
+ * hour after a wipe may be discarded, but not the ports of a week.
  *
  * ovn-northd and the chassis refill a new Southbound within seconds. So its size does not count if its original has a leader, or if
  * it comes from the same wipe as a Northbound that is left behind.

@@ -109,6 +109,11 @@ export const EXAMPLES: Readonly<Record<string, History>> = {
     [write(20), snapshot, write(30), doctor, { type: "host down", member: 3 }],
     [wipe([1, 2]), { type: "hosts up", staysStopped: true }, returnDisks(1, 2)],
   ),
+  "two members return to snapshots, reuse the term of the stopped third one, and outgrow its log": history(
+    [write(20), snapshot, { type: "host down", member: 1 }, write(30), { type: "hosts up" }],
+    [{ type: "host down", member: 3 }, wipe([1, 2]), { type: "hosts up", staysStopped: true }],
+    [returnDisks(1, 2), { type: "host down", member: 1 }, { type: "hosts up" }, write(200)],
+  ),
   "an answer for the backup of a rolled-back cluster is interrupted after its first rename": history(
     [write(20), snapshot, write(30), backup, hours(1)],
     [wipe(ALL), returnDisks(1, 2, 3), write(60), { type: "answer", which: "last", until: "the first rename" }],

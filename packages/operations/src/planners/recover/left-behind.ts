@@ -1,9 +1,11 @@
 /** Lists what an outcome leaves behind, and the data with which it continues. */
 import { checkContinuity } from "@ovnha/backup/internal";
+import { HERE } from "@ovnha/cluster/internal/core";
 import { endsWorking, isSavedFile, type Outcome } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { type Copies, type Copy, copyOf, lastWriteOn, sourceOf } from "../../survey/copies.ts";
 import { lastIndexOf, type Server } from "../../survey/server.ts";
+import { sidesOf } from "../../survey/sides.ts";
 import { checkedLeader, type Situation } from "../../survey/situation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { isAccepted } from "./repair.ts";
@@ -25,7 +27,11 @@ export function copiesOf(
   // A question about the site's data must show every side, so it looks at the same files as a plan that settles it.
   const settles = endsWorking({ outcome }) || outcome.questions.some(({ rivals }) => rivals !== undefined);
   const saved = settles
-    ? [...backupsLeftBehind(situation, outcome, source, nowMs), ...preparedLeftBehind(situation, source, nowMs)]
+    ? [
+        ...backupsLeftBehind(situation, outcome, source, nowMs),
+        ...setAsideLeftBehind(situation, source, nowMs),
+        ...preparedLeftBehind(situation, source, nowMs),
+      ]
     : [];
   const others = saved.filter(({ clusterId }) => !inFiles.some((copy) => copy.clusterId === clusterId));
   const leftBehind = [...inFiles, ...others].map((copy) =>
@@ -70,6 +76,18 @@ function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Sour
     ...backupAhead(situation, source.clusterId, index, nowMs),
     ...rivals.flatMap(([id, own]) => backupAhead(situation, id, Math.max(...own.map(lastIndexOf)), nowMs)),
   ];
+}
+
+/** A Northbound that the choice could not eliminate may have left nothing but the files that a plan has set aside. */
+function setAsideLeftBehind(situation: Situation, source: Source, nowMs: number): Copy[] {
+  const sides = situation.key === "nb" ? sidesOf(situation, situation.alternatives) : [];
+  return sides
+    .filter(({ servers, at, rows }) => servers.length === 0 && at !== HERE && rows !== 0)
+    .map(({ kept, path }) => ({
+      ...copyOf(situation, source.clusterId, kept.clusterId, [], nowMs),
+      path,
+      isDisputed: true,
+    }));
 }
 
 /**
