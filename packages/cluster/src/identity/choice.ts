@@ -80,7 +80,7 @@ function choose(
   const all = combine([...evidence, ...[decided, remembered].filter((one) => one !== undefined)], nowMs);
   // A cluster that was rejected for its new global row has not replaced the data that it carries on.
   const clusters = all.map((one) => (all.some((other) => carriesOn(one, other)) ? { ...one, isRejected: false } : one));
-  const undecided = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters));
+  const undecided = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters, nowMs));
   const open = undecided.filter((cluster) => !undecided.some((other) => carriesOn(other, cluster)));
   const bootstraps = clusters.filter((cluster) =>
     open.some((original) => isWipeBootstrap(cluster, original, clusters, nowMs)),
@@ -136,7 +136,12 @@ function choose(
  * For example, after a restore, the files that it has set aside no longer count. But if the operator moves them back by hand and
  * clients write to them, they count again.
  */
-function isRuledOutBy(decision: OperatorDecision | undefined, cluster: Cluster, clusters: readonly Cluster[]): boolean {
+function isRuledOutBy(
+  decision: OperatorDecision | undefined,
+  cluster: Cluster,
+  clusters: readonly Cluster[],
+  nowMs: number,
+): boolean {
   if (decision === undefined || cluster.clusterId === decision.clusterId) return false;
   const { clusterId, atMs, replaces, isUnderWay = false } = decision;
   if (isUnderWay && !cluster.beganWithRows) return true;
@@ -144,7 +149,9 @@ function isRuledOutBy(decision: OperatorDecision | undefined, cluster: Cluster, 
     const isInForce = isUnderWay || clusters.some((one) => one.clusterId === clusterId && one.hasLeader);
     return isInForce || (cluster.lastMs ?? atMs) <= atMs + CLOCK_MARGIN_MS;
   }
-  if (cluster.lastMs !== undefined) return cluster.lastMs <= atMs;
+  // A time in the future would outlast every decision.
+  const isUndated = cluster.lastMs === undefined || (cluster.lastMs > nowMs + CLOCK_MARGIN_MS && !isPresent(cluster));
+  if (!isUndated) return cluster.lastMs <= atMs;
   return !isPresent(cluster) && !cluster.ancestors.includes(clusterId);
 }
 

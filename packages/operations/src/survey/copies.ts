@@ -53,6 +53,8 @@ export type Copy = {
 
 export type Copies = {
   readonly source: Pick<Copy, "clusterId" | "lastWriteMs" | "size"> & {
+    /** The earliest sign of its cluster. */
+    readonly firstMs: number | undefined;
     /** When an operator last chose it, or a backup found it to continue the earlier ones. */
     readonly approvedMs: number | undefined;
   };
@@ -108,6 +110,7 @@ export function sourceOf(database: Database, id: string, nowMs: number): Copies[
     clusterId: id,
     lastWriteMs: lastWriteMs ?? savedMs,
     size: sizeOfData(database, id),
+    firstMs: backupsOf(database, id)?.firstMs ?? clusterOf(database, id, nowMs).firstMs,
     approvedMs: approvalOf(database, family, nowMs),
   };
 }
@@ -121,10 +124,14 @@ function approvalOf(database: Database, family: readonly string[], nowMs: number
       options.accepted?.includes(id) === true ? clusterOf(database, id, nowMs) : (backupsOf(database, id) ?? []),
     )
     .filter(({ isOnlyFirst }) => !isOnlyFirst);
+  // Data that has every row of a verified backup also continues whatever that backup was compared with.
+  const carriedOn = family.flatMap((id) =>
+    clusterOf(database, id, nowMs).contains.flatMap((each) => backupsOf(database, each) ?? []),
+  );
   const saved = options.history?.databases[DATABASE_NAMES[key]];
   const times = [
     ...decided.map(({ atMs }) => atMs),
-    ...confirmed.map(({ confirmedMs }) => confirmedMs),
+    ...[...confirmed, ...carriedOn].map(({ confirmedMs }) => confirmedMs),
     family.includes(saved?.clusterId ?? "") ? saved?.acceptedMs : undefined,
   ].filter((ms) => ms !== undefined);
   return times.length === 0 ? undefined : Math.max(...times);
@@ -167,6 +174,11 @@ function isOnLineOf(database: Database, source: string, id: string, nowMs: numbe
   return isSameLine({ ...kept, ancestors: [...kept.ancestors, ...family, ...database.lineage.upTo(source)] }, other);
 }
 
+function isMadeFrom({ lineage }: Database, source: string, id: string): boolean {
+  const origin = lineage.originOf(source)?.source?.clusterId ?? source;
+  return [source, origin].some((each) => lineage.upTo(each).includes(id));
+}
+
 /**
  * A plan records the clusters that it leaves behind, once it has been permitted and confirmed. That consent covers what they had
  * when the plan last acted. It lasts for a day, or past the commit point until the plan is finished.
@@ -174,8 +186,8 @@ function isOnLineOf(database: Database, source: string, id: string, nowMs: numbe
  * For example, a recovery stops an empty cluster and is interrupted. The servers restart, and a controller fills that cluster.
  * Nobody has agreed to lose those rows, so the next plan is judged by their number.
  *
- * A plan that rebuilds a cluster from that cluster's own file keeps its data, so it is no consent to continue with a `source` on
- * another line. For example, such a rebuild is interrupted, and then a disk of an earlier installation returns.
+ * A plan that rebuilds a cluster from that cluster's own file keeps its data, so it is no consent to continue with any other
+ * `source`. For example, such a rebuild is interrupted, and then a disk of an earlier installation returns.
  */
 export function hasRecordedConsent(
   database: Database,
@@ -192,7 +204,7 @@ export function hasRecordedConsent(
     const { stage, atMs, successions, accidental = [], awaitsResync } = record;
     const isUnfinished = unfinished.includes(record);
     const succession = successions.find(({ database }) => database === key);
-    if (succession?.source?.clusterId === id && !isOnLineOf(database, source, id, nowMs)) return false;
+    if (succession?.source?.clusterId === id && !isMadeFrom(database, source, id)) return false;
     const isReplaced = succession?.from.includes(id) === true;
     if (!accidental.includes(id) && !(isUnfinished && isReplaced)) return false;
     // An acceptance withdraws the verdict of a plan that took the cluster for a wipe bootstrap.

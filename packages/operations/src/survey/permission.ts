@@ -29,7 +29,9 @@ const REASONS = [isContinued, wasPassedOver, isSmallWipe];
 /** The source is at least as new, and it is on the copy's line or has all its rows. */
 function isContinued({ source, sourceHasLeader }: Copies, copy: Copy): boolean {
   const isOlder = (copy.lastWriteMs ?? Number.NaN) <= (source.lastWriteMs ?? Number.NaN);
-  if (copy.isOnSourceLine && isOlder) return true;
+  // A cluster that existed before the backup has come back since, as from disk snapshots, and so has none of the backup's writes.
+  const hasComeBack = (source.firstMs ?? Number.NaN) < (copy.lastWriteMs ?? Number.NaN) && copy.servers.length === 0;
+  if (copy.isOnSourceLine && isOlder && !hasComeBack) return true;
   return copy.ownRows === 0 && !hasLeader(copy.servers) && (isOlder || sourceHasLeader);
 }
 

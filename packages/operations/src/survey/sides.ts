@@ -93,9 +93,13 @@ function bestOfCluster(situation: Situation, id: string, others: readonly string
 function isOutrun({ key, options }: Situation, id: string, servers: readonly Server[]): boolean {
   const { recent = [] } = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === id) ?? {};
   const read = savedFiles(key, options).filter(({ cid, problems }) => cid === id && problems.length === 0);
+  const indexes = [
+    ...recent.map(({ state, manifest }) => state?.index ?? manifest?.cluster?.index),
+    ...read.map(({ index }) => index),
+  ];
   const lastIndex = Math.max(...servers.map(({ log }) => log.index));
   const isMinority = servers.length < majorityOf(Math.max(...servers.map(({ listed }) => listed.length)));
-  return isMinority && [...recent, ...read].some(({ index = 0 }) => index > lastIndex);
+  return isMinority && indexes.some((index = 0) => index > lastIndex);
 }
 
 type SideFile = Pick<Side, "servers" | "at" | "path" | "sizeBytes" | "lastWriteMs">;

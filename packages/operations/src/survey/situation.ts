@@ -13,7 +13,7 @@ import type { DatabaseEvidence } from "@ovnha/cluster/internal";
 import { clustersOf, hasLeader } from "./clusters.ts";
 import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
-import { abandonedPlans, isPreparedBy } from "./commit-point.ts";
+import { abandonedPlans, isAbandonedRestore, isPreparedBy } from "./commit-point.ts";
 import { memberOf } from "../plan/site.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { SourceFacts } from "./facts.ts";
@@ -220,4 +220,12 @@ export function mayBeNew({ servers }: Situation): boolean {
 export function checkedLeader({ key, leader, servers, options }: Situation): Server | undefined {
   const backedUp = (options.clusterBackups?.[key] ?? []).map(({ clusterId }) => clusterId);
   return leader ?? servers.find((server) => hasLeader([server]) && backedUp.includes(server.clusterId ?? ""));
+}
+
+/** Returns the last plan for a database, if it is a restore that was abandoned before it had replaced any data. */
+export function lastAbandonedRestore({ key, options, abandoned }: Situation): PlanRecord | undefined {
+  const last = (options.hosts?.records ?? [])
+    .filter((record) => record.kind === "restore" || !abandoned.includes(record))
+    .find(({ successions }) => successions.some((one) => one.database === key));
+  return last !== undefined && last.stage !== "undone" && isAbandonedRestore(last, abandoned) ? last : undefined;
 }

@@ -31,7 +31,7 @@ export async function giveAnswer(
   const open = [...plan.blockers, ...plan.questions];
   if (plan.choice !== undefined || open.some(isAboutData))
     checks.report("an answer leads to another question", `${command}: ${open.map(({ text }) => text).join("\n")}`);
-  else if (open.length > 0 && !needsOtherHelp(world))
+  else if (open.some((question) => !isWithoutSouthbound(question)) && !needsOtherHelp(world))
     checks.report("an answer does not repair the site", `${command}: ${open.map(({ text }) => text).join("\n")}`);
   if (open.length > 0) return { answer, kept: undefined };
 
@@ -56,6 +56,11 @@ export async function giveAnswer(
       `${command} has ${answer.rows} rows, but gives ${describeCopy(kept)}`,
     );
   return { answer, kept };
+}
+
+/** Southbound has left neither a file nor a backup, which no answer can change. */
+function isWithoutSouthbound({ code, text }: PlanFinding): boolean {
+  return code === "NO_FILE" && text.startsWith("[sb]");
 }
 
 /** A host is down, or a file lists a host that no longer exists. The operator must then confirm that it stays off. */

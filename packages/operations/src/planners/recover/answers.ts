@@ -12,10 +12,12 @@ import {
   type Question,
 } from "../../steps/decision.ts";
 import { clustersOf, hasLeader } from "../../survey/clusters.ts";
+import { savedFiles } from "../../survey/file-evidence.ts";
 import { namesOf } from "../../survey/server.ts";
 import { type Side, sidesOf } from "../../survey/sides.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { ClusterFacts } from "../../survey/survey.ts";
+import type { Diagnosis } from "./diagnosis.ts";
 import { chooseSource } from "./source.ts";
 import { timeText } from "./time-text.ts";
 import { contendingFiles } from "./unused-files.ts";
@@ -27,7 +29,7 @@ const PAIR_MS = 3_600_000;
  * Adds the sides and the answers to the decisions that have a question about the site's data. `situations` are those of the
  * decisions, Northbound first. The operator is asked once, so each answer about Northbound also names the Southbound that goes with it.
  */
-export function withAnswers(situations: readonly Situation[], decisions: readonly Decision[]): Decision[] {
+export function withAnswers(situations: readonly Diagnosis[], decisions: readonly Decision[]): Decision[] {
   const sides = situations.map((situation, at) => sidesInQuestion(situation, decisions[at]?.outcome.questions ?? []));
   // Southbound is not asked about while it is open what becomes of Northbound.
   const firstOpen = decisions.findIndex((decision, at) => isUnsettled(decision) || isChoice(sides[at]));
@@ -73,15 +75,22 @@ function sidesInQuestion(situation: Situation, questions: readonly Question[]): 
   return sides.filter((side) => !sides.some((other) => isOutdatedBy(situation, side, other)));
 }
 
-/** Returns the ID of the data with which a plan would continue. If the site's cluster has left no file, that is the latest backup. */
+/** Returns the ID of the data with which a plan would continue. If the site's cluster has left no file, that is the latest saved one. */
 function ownSide(situation: Situation): string[] {
   const { key, clusterId, options } = situation;
   const { source, restore } = chooseSource(situation);
   if (restore !== undefined && source !== undefined && isSavedFile(source)) return [source.cid ?? ""];
   if (clusterId === undefined) return [];
   if (sidesOf(situation, [clusterId]).length > 0) return [clusterId];
-  const backedUp = (options.clusterBackups?.[key] ?? []).toSorted((a, b) => b.lastMs - a.lastMs);
-  return backedUp.slice(0, 1).map((summary) => summary.clusterId);
+  const saved = [
+    ...(options.clusterBackups?.[key] ?? []).map((summary) => summary.clusterId),
+    ...savedFiles(key, options).flatMap(({ cid }) => cid ?? []),
+  ];
+  const sides = sidesOf(situation, saved).filter(({ servers, rows }) => servers.length === 0 && rows !== 0);
+  return sides
+    .toSorted((a, b) => (b.lastWriteMs ?? 0) - (a.lastWriteMs ?? 0))
+    .slice(0, 1)
+    .map(({ id }) => id);
 }
 
 /** A backup is not worth an answer if a stopped member's file of the same cluster has all its rows. */
@@ -100,8 +109,8 @@ function allSides(situation: Situation, inQuestion: readonly Side[]): Side[] {
 }
 
 /** Returns the Southbound on the same members, or in the same set of backups. Otherwise, Southbound keeps its own choice. */
-function partnerOf(north: Side, { clusterId }: Situation, sides: readonly Side[]): Side | undefined {
-  if (sides.every(({ id }) => id === clusterId)) return undefined;
+function partnerOf(north: Side, { clusterId, lostRows }: Diagnosis, sides: readonly Side[]): Side | undefined {
+  if (sides.every(({ id }) => id === clusterId) && lostRows.length === 0) return undefined;
   const isAlike = ({ kept }: Side): boolean => (kept.source === undefined) === (north.kept.source === undefined);
   const shared = ({ servers }: Side): number =>
     servers.filter(({ name }) => north.servers.some((server) => server.name === name)).length;

@@ -80,8 +80,11 @@ function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Sour
 
 /** A Northbound that the choice could not eliminate may have left nothing but the files that a plan has set aside. */
 function setAsideLeftBehind(situation: Situation, source: Source, nowMs: number): Copy[] {
-  const sides = situation.key === "nb" ? sidesOf(situation, situation.alternatives) : [];
-  return sides
+  const { key, alternatives, servers: members, options } = situation;
+  const absent = alternatives.filter((id) => !clustersOf(members).has(id));
+  if (key !== "nb" || absent.length === 0) return [];
+  const setAside = (options.setAside ?? []).flatMap(({ database, cid }) => (database === key ? (cid ?? []) : []));
+  return sidesOf(situation, [...absent, ...setAside.filter((id) => id !== source.clusterId)])
     .filter(({ servers, at, rows }) => servers.length === 0 && at !== HERE && rows !== 0)
     .map(({ kept, path }) => ({
       ...copyOf(situation, source.clusterId, kept.clusterId, [], nowMs),
@@ -139,6 +142,7 @@ function keptBy(situation: Situation, outcome: Outcome, nowMs: number): Source {
   const [source, family] = [sourceOf(situation, clusterId, nowMs), sourceOf(situation, own, nowMs)];
   return {
     clusterId,
+    firstMs: source.firstMs,
     approvedMs: family.approvedMs,
     index: file === undefined ? Math.max(0, ...holders.map(lastIndexOf)) : (file.index ?? 0),
     lastWriteMs: file === undefined ? (lastWriteOn(holders) ?? source.lastWriteMs) : file.takenMs,

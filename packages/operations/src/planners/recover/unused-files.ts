@@ -1,12 +1,12 @@
 /** Reports the files that abandoned plans have made. They never outrank a cluster, but the operator may still want their data. */
-import { advised, ovnha } from "@ovnha/cluster/internal";
+import { advised, ovnha, REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import type { PlanRecord } from "../../plan/record.ts";
 import { clustersOf } from "../../survey/clusters.ts";
-import { isAbandonedRestore, isPreparedBy } from "../../survey/commit-point.ts";
+import { isPreparedBy } from "../../survey/commit-point.ts";
 import { wasWrittenSince } from "../../survey/copies.ts";
 import { hostFacts, type SourceFacts } from "../../survey/facts.ts";
-import { mayBeNew, type Situation } from "../../survey/situation.ts";
+import { lastAbandonedRestore, mayBeNew, type Situation } from "../../survey/situation.ts";
 import { chooseSource } from "./source.ts";
 
 /** Returns the findings about such files. They are questions if Northbound has no data, and otherwise warnings. */
@@ -23,16 +23,16 @@ export function unusedFiles(situation: Situation): PlanFinding[] {
  *   restores a dump after a wipe, and the command is killed. The empty cluster keeps running.
  */
 export function contendingFiles(situation: Situation): SourceFacts[] {
-  const { key, prepared } = situation;
-  const restore = lastAbandonedRestore(situation);
-  const ofRestore = prepared.filter(
-    (file) =>
-      restore !== undefined &&
-      file.database === key &&
-      isPreparedBy([restore], file) &&
-      (mayHaveCommitted(situation, restore) || mayBeLost(situation, file)),
-  );
-  const files = [...filesOfRebuilds(situation), ...ofRestore.filter((file) => !isContinued(situation, file))];
+  const { key, prepared, abandoned } = situation;
+  const filesOf = (plans: readonly PlanRecord[]): SourceFacts[] =>
+    prepared.filter((file) => file.database === key && isPreparedBy(plans, file));
+  const restores = [lastAbandonedRestore(situation) ?? []].flat();
+  const answers = abandoned.filter(({ successions }) => successions.some(({ isChosen }) => isChosen === true));
+  const files = [
+    ...filesOfRebuilds(situation),
+    ...filesOf(restores).filter((file) => mayBeLost(situation, file) && !isContinued(situation, file)),
+    ...filesOf([...restores, ...answers].filter((plan) => mayHaveCommitted(situation, plan))),
+  ];
   return files.filter((file) => file === files.find(({ cid }) => cid === file.cid));
 }
 
@@ -51,7 +51,9 @@ function mayBeLost(situation: Situation, { cid = "", takenMs }: SourceFacts): bo
   const { [clusterId]: own, [cid]: saved } = options.clusters?.[key] ?? {};
   // A lock file can be older than its cluster.
   const isOlder = own?.began !== "unknown" && (own?.bornMs ?? Number.NaN) <= takenMs;
-  return mayBeNew(situation) && (!isOlder || own?.globalRow === saved?.globalRow);
+  // The log index of a rebuilt cluster says nothing about its age.
+  const mayBeRecent = mayBeNew(situation) || servers.some(({ log }) => log.index >= REBUILT_INDEX_MIN);
+  return mayBeRecent && (!isOlder || own?.globalRow === saved?.globalRow);
 }
 
 function filesOfRebuilds(situation: Situation): SourceFacts[] {
@@ -98,11 +100,4 @@ function unfinishedRestore(situation: Situation): PlanFinding[] {
       ...advised(remedy),
     },
   ];
-}
-
-function lastAbandonedRestore({ key, options, abandoned }: Situation): PlanRecord | undefined {
-  const last = (options.hosts?.records ?? [])
-    .filter((record) => record.kind === "restore" || !abandoned.includes(record))
-    .find(({ successions }) => successions.some((one) => one.database === key));
-  return last !== undefined && last.stage !== "undone" && isAbandonedRestore(last, abandoned) ? last : undefined;
 }

@@ -6,7 +6,15 @@ import { clustersOf } from "../clusters.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
-import { checkedLeader, isBeingReplaced, mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
+import {
+  checkedLeader,
+  isBeingReplaced,
+  lastAbandonedRestore,
+  mayBeNew,
+  mayNeedSource,
+  type Situation,
+  situationsOf,
+} from "../situation.ts";
 import type { ClusterBackups, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { backupsBeforeCut } from "./backups-before-cut.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
@@ -141,12 +149,14 @@ export class SiteFiles {
     const { full: backup, continuous: followed = [] } = (isOther ? last : undefined) ?? {};
     const isAlone = present.every((id) => id === clusterId) && situation.alternatives.length === 0;
     // The members may have been started without a file, after a plan had moved the real ones away.
+    const hasUnusedRestore = lastAbandonedRestore(situation) !== undefined;
     const mayHideFiles =
-      asideFiles(situation, hosts).length > 0 && !lineage.wasChosen(clusterId) && mayBeNew(situation);
+      asideFiles(situation, hosts).length > 0 &&
+      (hasUnusedRestore || (!lineage.wasChosen(clusterId) && mayBeNew(situation)));
     // The source of a restore counts like any backup, also if the site file does not name its folder.
     const source = hosts.sources.find(({ database, cid }) => database === key && !present.includes(cid ?? ""));
     if (isAlone && !mayHideFiles && backup === undefined && source === undefined && followed.length === 0) return;
-    if (isAlone && lineage.wasChosen(clusterId)) return;
+    if (isAlone && lineage.wasChosen(clusterId) && !mayHideFiles) return;
     await this.#countPresent(situation, hosts);
     if (source !== undefined) await this.#addBackup(`${key} ${source.path}`, async () => source);
     await this.#addContinuous(followed.filter(({ state }) => !present.includes(state.clusterId)));
@@ -227,7 +237,7 @@ export class SiteFiles {
     const found = await readSetAside(this.#places, situation, hosts);
     this.#setAside.set(key, found);
     // Their rows matter only if a cluster in place competes with them.
-    if (clustersOf(servers).size === 0 || !mayBeNew(situation)) return;
+    if (clustersOf(servers).size === 0 || !(mayBeNew(situation) || lastAbandonedRestore(situation))) return;
     for (const source of found.sources) {
       const name = `${key} ${source.cid}`;
       if (!this.#counted.has(name))
