@@ -53,10 +53,14 @@ export type Copy = {
 
 export type Copies = {
   readonly source: Pick<Copy, "clusterId" | "lastWriteMs" | "size"> & {
+    /** How many members have it. */
+    readonly members: number;
     /** The earliest sign of its cluster. */
     readonly firstMs: number | undefined;
-    /** When an operator last chose it, or a backup found it to continue the earlier ones. */
-    readonly approvedMs: number | undefined;
+    /** When an operator last chose it. */
+    readonly decidedMs: number | undefined;
+    /** When a backup last found it to continue the earlier ones. */
+    readonly confirmedMs: number | undefined;
   };
   readonly sourceHasLeader: boolean;
   /** Set for Southbound: the Northbound copies that are left behind too. */
@@ -103,38 +107,42 @@ export function sourceOf(database: Database, id: string, nowMs: number): Copies[
   const { key, options, servers, lineage } = database;
   const family = lineage.upTo(id);
   const saved = savedFiles(key, options).filter(({ cid = "" }) => family.includes(cid));
-  const savedMs = saved.length === 0 ? undefined : Math.max(...saved.map(({ takenMs }) => takenMs));
+  const savedMs = latest(saved.map(({ takenMs }) => takenMs));
   const own = clustersOf(servers).get(id);
   const lastWriteMs = own && (lastWriteOn(own) ?? options.clusters?.[key]?.[id]?.lastWriteMs);
   return {
     clusterId: id,
     lastWriteMs: lastWriteMs ?? savedMs,
     size: sizeOfData(database, id),
+    members: own?.length ?? 0,
     firstMs: backupsOf(database, id)?.firstMs ?? clusterOf(database, id, nowMs).firstMs,
-    approvedMs: approvalOf(database, family, nowMs),
+    decidedMs: lastDecisionMs(database, family),
+    confirmedMs: lastConfirmationMs(database, family, nowMs),
   };
 }
 
-function approvalOf(database: Database, family: readonly string[], nowMs: number): number | undefined {
-  const { key, evidence, options } = database;
-  const decided = (evidence.decisions ?? []).filter(({ clusterId }) => family.includes(clusterId));
-  // The choice also takes a rebuilt cluster as confirmed since its lock file's date, which must permit nothing.
-  const confirmed = family
-    .flatMap((id) =>
-      options.accepted?.includes(id) === true ? clusterOf(database, id, nowMs) : (backupsOf(database, id) ?? []),
-    )
-    .filter(({ isOnlyFirst }) => !isOnlyFirst);
-  // Data that has every row of a verified backup also continues whatever that backup was compared with.
-  const carriedOn = family.flatMap((id) =>
-    clusterOf(database, id, nowMs).contains.flatMap((each) => backupsOf(database, each) ?? []),
-  );
+function lastDecisionMs({ key, evidence, options }: Database, family: readonly string[]): number | undefined {
+  const decisions = (evidence.decisions ?? []).filter(({ clusterId }) => family.includes(clusterId));
   const saved = options.history?.databases[DATABASE_NAMES[key]];
-  const times = [
-    ...decided.map(({ atMs }) => atMs),
-    ...[...confirmed, ...carriedOn].map(({ confirmedMs }) => confirmedMs),
-    family.includes(saved?.clusterId ?? "") ? saved?.acceptedMs : undefined,
-  ].filter((ms) => ms !== undefined);
-  return times.length === 0 ? undefined : Math.max(...times);
+  const acceptedMs = family.includes(saved?.clusterId ?? "") ? saved?.acceptedMs : undefined;
+  return latest([...decisions.map(({ atMs }) => atMs), acceptedMs]);
+}
+
+function lastConfirmationMs(database: Database, family: readonly string[], nowMs: number): number | undefined {
+  const times = family.flatMap((id) => {
+    const cluster = clusterOf(database, id, nowMs);
+    // The choice also takes a rebuilt cluster as confirmed since its lock file's date, which must permit nothing.
+    const own = database.options.accepted?.includes(id) === true ? cluster : backupsOf(database, id);
+    // Data that has every row of a verified backup also continues whatever that backup was compared with.
+    const carriedOn = cluster.contains.map((other) => backupsOf(database, other)?.confirmedMs);
+    return [own?.isOnlyFirst === true ? undefined : own?.confirmedMs, ...carriedOn];
+  });
+  return latest(times);
+}
+
+function latest(times: readonly (number | undefined)[]): number | undefined {
+  const known = times.filter((ms) => ms !== undefined);
+  return known.length === 0 ? undefined : Math.max(...known);
 }
 
 /** Returns all evidence about one cluster. */
@@ -162,8 +170,7 @@ function sizeOf(situation: Database, id: string): number | undefined {
 }
 
 export function lastWriteOn(servers: readonly Server[]): number | undefined {
-  const times = servers.flatMap(({ file }) => file?.lastWriteMs ?? []);
-  return times.length === 0 ? undefined : Math.max(...times);
+  return latest(servers.map(({ file }) => file?.lastWriteMs));
 }
 
 /** No plan has completed a prepared file's cluster, so only its origin connects it with others. */

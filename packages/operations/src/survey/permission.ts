@@ -29,9 +29,7 @@ const REASONS = [isContinued, wasPassedOver, isSmallWipe];
 /** The source is at least as new, and it is on the copy's line or has all its rows. */
 function isContinued({ source, sourceHasLeader }: Copies, copy: Copy): boolean {
   const isOlder = (copy.lastWriteMs ?? Number.NaN) <= (source.lastWriteMs ?? Number.NaN);
-  // A cluster that existed before the backup has come back since, as from disk snapshots, and so has none of the backup's writes.
-  const hasComeBack = (source.firstMs ?? Number.NaN) < (copy.lastWriteMs ?? Number.NaN) && copy.servers.length === 0;
-  if (copy.isOnSourceLine && isOlder && !hasComeBack) return true;
+  if (copy.isOnSourceLine && isOlder && !hasComeBack(source, copy)) return true;
   return copy.ownRows === 0 && !hasLeader(copy.servers) && (isOlder || sourceHasLeader);
 }
 
@@ -39,9 +37,22 @@ function isContinued({ source, sourceHasLeader }: Copies, copy: Copy): boolean {
  * No member uses the copy, and the site has knowingly gone on without it. For example, an operator has accepted a new installation
  * after the old one's last backup. Southbound needs no approval, because ovn-northd and the chassis have refilled it since.
  */
-function wasPassedOver({ source, northbound }: Copies, { servers, lastWriteMs = Number.NaN }: Copy): boolean {
-  const times = [source.approvedMs, northbound === undefined ? undefined : source.lastWriteMs];
+function wasPassedOver({ source, northbound }: Copies, copy: Copy): boolean {
+  const { servers, lastWriteMs = Number.NaN } = copy;
+  const times = [
+    source.decidedMs,
+    hasComeBack(source, copy) ? undefined : source.confirmedMs,
+    northbound === undefined ? undefined : source.lastWriteMs,
+  ];
   return servers.length === 0 && times.some((ms = Number.NaN) => lastWriteMs <= ms);
+}
+
+/**
+ * The source already existed when the copy's last backup was taken, so it is not made from that data, however recent its own writes
+ * are. For example, the members return to disk snapshots from before a manual restore.
+ */
+function hasComeBack({ firstMs = Number.NaN }: Copies["source"], { servers, lastWriteMs = Number.NaN }: Copy): boolean {
+  return servers.length === 0 && firstMs < lastWriteMs;
 }
 
 /**
@@ -58,9 +69,10 @@ function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy
   // A cluster whose beginning is not known can have begun at any time since the source's last write.
   const earliestMs = copy.isBeginningKnown ? Number.POSITIVE_INFINITY : (source.lastWriteMs ?? Number.NaN);
   const usedMs = (copy.lastWriteMs ?? Number.NaN) - Math.min(copy.firstWriteMs ?? Number.NaN, earliestMs);
-  const isRefilled =
-    northbound !== undefined && (sourceHasLeader || northbound.some((other) => isFromSameWipe(other, copy)));
-  return (isSmall || isRefilled) && (usedMs < DAY_MS || sourceHasLeader);
+  // A member that has bootstrapped alone has a leader too, and a wrong clock can make it look like the original.
+  const prevails = sourceHasLeader && source.members >= copy.servers.length;
+  const isRefilled = northbound !== undefined && (prevails || northbound.some((other) => isFromSameWipe(other, copy)));
+  return (isSmall || isRefilled) && (usedMs < DAY_MS || prevails);
 }
 
 /** A file shows when its cluster began, and backups only when they did, so the two kinds are not compared with each other. */

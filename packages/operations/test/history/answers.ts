@@ -5,7 +5,7 @@ import type { DataAnswer, DataChoice } from "../../src/steps/decision.ts";
 import type { Checks } from "./checks.ts";
 import { Machine } from "./commands.ts";
 import { type Copy, describeCopy } from "./copies.ts";
-import { execute, hasReached, type Progress } from "./execution.ts";
+import { execute, type Progress } from "./execution.ts";
 import { FORMER_HOST, rowsOf, type World } from "./world.ts";
 
 /** Southbound also waits with one of these codes, if a host that is down blocks the repair of Northbound. */
@@ -41,9 +41,7 @@ export async function giveAnswer(
   const rebuilt = DATABASE_KEYS.filter((each) => outcomes[each].isRebuilt);
   execute(world, plan, new Map(rebuilt.map((each) => [each, outcomes[each].kept!])), until);
   world.settle();
-  // The acceptance is stored before the plan runs, whereas a rebuild counts from its commit point.
-  for (const each of DATABASE_KEYS)
-    if (!rebuilt.includes(each) || hasReached(until, "the first rename")) world.prefer(each, outcomes[each].kept?.data);
+  for (const each of DATABASE_KEYS) world.prefer(each, outcomes[each].kept?.data);
   if (until !== "the end") return { answer, kept };
   machine.recordPlan(plan);
   machine.accept(rebuilt.flatMap((each) => world.files(each)[0]?.clusterId ?? []));

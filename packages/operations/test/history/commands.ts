@@ -69,10 +69,8 @@ export class Machine {
       const own = { ...observation, databases: [{ ...seen, members }] };
       const running = { ...savedPart(track(undefined, own).history).databases[name]!, clusterId };
       const accepted = newAcceptance(seen, running, databases[name], world.nowMs);
-      const { data, index } = world
-        .files(key)
-        .filter((file) => file.clusterId === clusterId)
-        .sort(newestLogFirst)[0]!;
+      const files = [...world.quorums(key).map(({ file }) => file), ...world.files(key).sort(newestLogFirst)];
+      const { data, index } = files.find((file) => file.clusterId === clusterId)!;
       const content = { rows: tablesOf(key, data), index };
       for (const member of world.reachable)
         world.store(member, key, { identity: { accepted: { ...accepted, ...content } } });

@@ -35,13 +35,13 @@ export function forbiddenLosses(choice: Choice, leftBehind: readonly Copy[]): Lo
 }
 
 /**
- * The founding outage must heal without a question, so the few writes of the first day after a wipe may be lost. So may those of a small
+ * The founding outage must heal without a question, so the few writes of one day after a wipe may be lost. So may those of a small
  * second cluster that splits off from a working one. The copy must really have begun empty, in place of other data.
  */
 function hasOnlyStrayWrites({ key, discardedNorthbound }: Choice, kept: Copy, left: Copy): boolean {
   const { line, writes } = left.data;
   if (line === kept.data.line || !line.isReplacement) return false;
-  const usedMs = writes.at(-1)!.at.trueMs - line.began.trueMs;
+  const usedMs = writes.at(-1)!.at.trueMs - writes[0]!.at.trueMs;
   const isSmall = 3 * rowsOf(left.data) <= rowsOf(kept.data) + kept.data.derivedRows;
   const isFromSameWipe = discardedNorthbound.some(({ began }) => Math.abs(began.trueMs - line.began.trueMs) < DAY_MS);
   const isRefill = key === "sb" && (kept.hasLeader || isFromSameWipe);
@@ -50,6 +50,6 @@ function hasOnlyStrayWrites({ key, discardedNorthbound }: Choice, kept: Copy, le
 
 /** The chassis register again in whichever Southbound is in service, so an earlier one that no member uses has nothing to add. */
 function isOldSouthbound({ key }: Choice, kept: Copy, left: Copy): boolean {
-  const isEarlier = kept.hasLeader || left.kind === "prepared" || left.served.trueMs <= kept.served.trueMs;
+  const isEarlier = kept.kind === "in use" || left.kind === "prepared" || left.served.trueMs <= kept.served.trueMs;
   return key === "sb" && left.kind !== "in use" && isEarlier;
 }

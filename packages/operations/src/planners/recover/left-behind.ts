@@ -142,8 +142,10 @@ function keptBy(situation: Situation, outcome: Outcome, nowMs: number): Source {
   const [source, family] = [sourceOf(situation, clusterId, nowMs), sourceOf(situation, own, nowMs)];
   return {
     clusterId,
+    members: source.members,
     firstMs: source.firstMs,
-    approvedMs: family.approvedMs,
+    decidedMs: family.decidedMs,
+    confirmedMs: family.confirmedMs,
     index: file === undefined ? Math.max(0, ...holders.map(lastIndexOf)) : (file.index ?? 0),
     lastWriteMs: file === undefined ? (lastWriteOn(holders) ?? source.lastWriteMs) : file.takenMs,
     size: source.size ?? family.size,

@@ -94,9 +94,8 @@ function rank({ lineage }: Situation, family: readonly string[], spare: SourceFa
   const term = kind === "backup" ? undefined : spare.term;
   if (family.includes(cid) || (spare.cid === undefined && family.includes("")))
     return [{ source: spare, generation: family.indexOf(cid), term, index }];
+  // The source of a cancelled restore may be anyone's dump, so a file ranks only as the data of a known cluster.
   const origin = lineage.sourceOfUnused(spare);
-  const generation = family.indexOf(origin?.clusterId ?? "");
-  return origin !== undefined && generation >= 0
-    ? [{ source: spare, generation, term: undefined, index: origin.index ?? 0 }]
-    : [];
+  if (origin?.clusterId === undefined || !family.includes(origin.clusterId)) return [];
+  return [{ source: spare, generation: family.indexOf(origin.clusterId), term: undefined, index: origin.index ?? 0 }];
 }
