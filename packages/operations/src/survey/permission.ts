@@ -75,9 +75,10 @@ function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy
   return (isSmall || isRefilled) && (usedMs < DAY_MS || prevails);
 }
 
-/** A file shows when its cluster began, and backups only when they did, so the two kinds are not compared with each other. */
+/** Files of one wipe share a member. Backups show only when they began, so they are compared only with each other. */
 function isFromSameWipe(northbound: Copy, southbound: Copy): boolean {
-  const isSameKind = (northbound.servers.length === 0) === (southbound.servers.length === 0);
+  const areBackups = northbound.servers.length + southbound.servers.length === 0;
+  const shareMember = northbound.servers.some(({ name }) => southbound.servers.some((server) => server.name === name));
   const apartMs = Math.abs((northbound.firstWriteMs ?? Number.NaN) - (southbound.firstWriteMs ?? Number.NaN));
-  return !northbound.isOnSourceLine && isSameKind && apartMs < DAY_MS;
+  return !northbound.isOnSourceLine && (areBackups || shareMember) && apartMs < DAY_MS;
 }

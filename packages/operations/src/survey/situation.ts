@@ -222,10 +222,11 @@ export function checkedLeader({ key, leader, servers, options }: Situation): Ser
   return leader ?? servers.find((server) => hasLeader([server]) && backedUp.includes(server.clusterId ?? ""));
 }
 
-/** Returns the last plan for a database, if it is a restore that was abandoned before it had replaced any data. */
-export function lastAbandonedRestore({ key, options, abandoned }: Situation): PlanRecord | undefined {
-  const last = (options.hosts?.records ?? [])
+/** Returns the restores that were abandoned before they had replaced any data, since a plan last changed the database. The newest is first. */
+export function abandonedRestores({ key, options, abandoned }: Situation): PlanRecord[] {
+  const plans = (options.hosts?.records ?? [])
     .filter((record) => record.kind === "restore" || !abandoned.includes(record))
-    .find(({ successions }) => successions.some((one) => one.database === key));
-  return last !== undefined && last.stage !== "undone" && isAbandonedRestore(last, abandoned) ? last : undefined;
+    .filter(({ successions }) => successions.some((one) => one.database === key));
+  const end = plans.findIndex((record) => record.stage === "undone" || !isAbandonedRestore(record, abandoned));
+  return end < 0 ? plans : plans.slice(0, end);
 }

@@ -34,7 +34,8 @@ export function copiesOf(
       ]
     : [];
   const others = saved.filter(({ clusterId }) => !inFiles.some((copy) => copy.clusterId === clusterId));
-  const leftBehind = [...inFiles, ...others].map((copy) =>
+  const later = inFiles.flatMap((copy) => backupBeyondFiles(situation, source, copy, nowMs));
+  const leftBehind = [...inFiles, ...later, ...others].map((copy) =>
     isAccepted(situation, flagFor(situation, copy), copy.clusterId) ? { ...copy, isLossAccepted: true } : copy,
   );
   return { source, sourceHasLeader: leader !== undefined, northbound, leftBehind };
@@ -54,6 +55,20 @@ function filesLeftBehind(situation: Situation, outcome: Outcome, source: Source,
     const isAhead = id !== situation.clusterId && servers.some(({ committed }) => committed > source.index);
     return isAhead ? { ...copy, isDisputed: true } : [];
   });
+}
+
+/** A discarded cluster's files stand for its backups too, unless it was rolled back, and a backup has more log entries. */
+function backupBeyondFiles(situation: Situation, source: Source, { clusterId, servers }: Copy, nowMs: number): Copy[] {
+  const { key, options } = situation;
+  const backups = options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId);
+  const lastIndex = Math.max(...servers.map(lastIndexOf));
+  const furthest = backups?.recent?.find(({ index, state }) => (state?.index ?? index ?? 0) > lastIndex);
+  if (key !== "nb" || backups === undefined || furthest === undefined) return [];
+  const { clientRows, isRejected } = backups;
+  const counts = { clientRows, size: clientRows ?? (isRejected === true ? 0 : undefined) };
+  const ownRows = options.uniqueRows?.[furthest.path]?.[source.clusterId]?.count;
+  const copy = copyOf(situation, source.clusterId, clusterId, [], nowMs);
+  return [{ ...copy, ...counts, ownRows, path: furthest.path, isAheadOfCluster: true }];
 }
 
 /** Every plan that settles the site's data passes over the backups of all other clusters, whatever the choice has made of them. */

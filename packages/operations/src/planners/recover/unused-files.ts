@@ -6,7 +6,7 @@ import { clustersOf } from "../../survey/clusters.ts";
 import { isPreparedBy } from "../../survey/commit-point.ts";
 import { wasWrittenSince } from "../../survey/copies.ts";
 import { hostFacts, type SourceFacts } from "../../survey/facts.ts";
-import { lastAbandonedRestore, mayBeNew, type Situation } from "../../survey/situation.ts";
+import { abandonedRestores, mayBeNew, type Situation } from "../../survey/situation.ts";
 import { chooseSource } from "./source.ts";
 
 /** Returns the findings about such files. They are questions if Northbound has no data, and otherwise warnings. */
@@ -26,7 +26,7 @@ export function contendingFiles(situation: Situation): SourceFacts[] {
   const { key, prepared, abandoned } = situation;
   const filesOf = (plans: readonly PlanRecord[]): SourceFacts[] =>
     prepared.filter((file) => file.database === key && isPreparedBy(plans, file));
-  const restores = [lastAbandonedRestore(situation) ?? []].flat();
+  const restores = abandonedRestores(situation);
   const answers = abandoned.filter(({ successions }) => successions.some(({ isChosen }) => isChosen === true));
   const files = [
     ...filesOfRebuilds(situation),
@@ -89,7 +89,7 @@ function isContinued(situation: Situation, { cid = "" }: SourceFacts): boolean {
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
 function unfinishedRestore(situation: Situation): PlanFinding[] {
-  const last = lastAbandonedRestore(situation);
+  const [last] = abandonedRestores(situation);
   if (last === undefined) return [];
   const name = last.successions.find(({ database }) => database === situation.key)?.source?.name;
   const remedy = { text: "if you still want that data, repeat {command}", command: ovnha("restore", "FILE") };

@@ -9,7 +9,7 @@ import { newestFirst } from "../server.ts";
 import {
   checkedLeader,
   isBeingReplaced,
-  lastAbandonedRestore,
+  abandonedRestores,
   mayBeNew,
   mayNeedSource,
   type Situation,
@@ -149,7 +149,7 @@ export class SiteFiles {
     const { full: backup, continuous: followed = [] } = (isOther ? last : undefined) ?? {};
     const isAlone = present.every((id) => id === clusterId) && situation.alternatives.length === 0;
     // The members may have been started without a file, after a plan had moved the real ones away.
-    const hasUnusedRestore = lastAbandonedRestore(situation) !== undefined;
+    const hasUnusedRestore = abandonedRestores(situation).length > 0;
     const mayHideFiles =
       asideFiles(situation, hosts).length > 0 &&
       (hasUnusedRestore || (!lineage.wasChosen(clusterId) && mayBeNew(situation)));
@@ -237,7 +237,7 @@ export class SiteFiles {
     const found = await readSetAside(this.#places, situation, hosts);
     this.#setAside.set(key, found);
     // Their rows matter only if a cluster in place competes with them.
-    if (clustersOf(servers).size === 0 || !(mayBeNew(situation) || lastAbandonedRestore(situation))) return;
+    if (clustersOf(servers).size === 0 || !(mayBeNew(situation) || abandonedRestores(situation).length > 0)) return;
     for (const source of found.sources) {
       const name = `${key} ${source.cid}`;
       if (!this.#counted.has(name))

@@ -12,8 +12,8 @@ import type { Survey } from "../../../survey/survey.ts";
 import { nameOf } from "../answers.ts";
 import { decide } from "../decide.ts";
 
-/** A comparison can settle one question and show the next, as when a third cluster is left. */
-const ROUNDS_MAX = 2;
+/** A comparison can settle one question and show the next, as when a third cluster is left, or make the survey find a better file. */
+const ROUNDS_MAX = 3;
 
 /** Returns the `settle` option of a survey. `keep` has the words of one of the answers that an earlier plan has offered. */
 export function questionSettler(
@@ -25,9 +25,12 @@ export function questionSettler(
   return async (found, readFiles) => {
     let survey = found;
     let decisions = decide(site, survey.observation, survey);
+    let compared = "";
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const { sides = [] } = decisions.find(({ key }) => key === "nb") ?? {};
-      if (sides.length < 2 || sides.every(({ id }) => survey.uniqueRows?.[id] !== undefined)) break;
+      const files = sides.map(({ id, at, path }) => `${id} ${at} ${path}`).join();
+      if (sides.length < 2 || files === compared) break;
+      compared = files;
       survey = await readFiles({ ...survey, ...merge(survey, await comparer.compare(sides)) });
       decisions = decide(site, survey.observation, survey);
     }
