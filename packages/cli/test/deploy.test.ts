@@ -127,7 +127,7 @@ describe("examples of deployment", () => {
       "protect",
       "protect",
       "recover",
-      "doctor",
+      "accept",
       "protect",
       "backup",
       "backup",

@@ -132,22 +132,20 @@ describe("a check of the folders of a member", () => {
 
   test("finds damage, a mode that is too wide, a stale pid file, and follows a link", async () => {
     const { site, folder, file } = await scene();
-    const { identity: _none, ...plain } = site;
     chmodSync(folder, 0o777);
     writeFileSync(site.members[0]?.databases.nb.pidFile ?? "", "4194304999\n");
     writeFileSync(file, readFileSync(file).subarray(0, -3));
-    expect((await check({ site: plain })).slice(0, 2)).toEqual([false, ["MODE", "STALE_PID", "DAMAGED_FILE"]]);
+    expect((await check({ site })).slice(0, 2)).toEqual([false, ["MODE", "STALE_PID", "DAMAGED_FILE"]]);
     const link = `${folder} link`;
     symlinkSync(folder, link);
-    expect((await check({ site: plain, moved: { [folder]: link } }))[1]).toContain("MODE");
+    expect((await check({ site, moved: { [folder]: link } }))[1]).toContain("MODE");
   });
 
   test.skipIf(!HAS_MEMORY)("refuses a data directory in memory only when its database is gone", async () => {
     const { site, folder, file } = await scene();
-    const { identity: _none, ...plain } = site;
     copyFileSync(file, join(memory, "ovnnb_db.db"));
     const directories = site.profile.directories.map((rule) => ({ ...rule, persistent: true }));
-    const persistent = { ...plain, profile: { ...site.profile, directories } };
+    const persistent = { ...site, profile: { ...site.profile, directories } };
     const [fit, codes, result] = await check({ site: persistent, moved: { [folder]: memory } });
     expect([fit, codes]).toEqual([true, ["VOLATILE", "IDENTITY_UNKNOWN"]]);
     expect(result.findings[0]?.message).toContain("tmpfs");
@@ -157,16 +155,12 @@ describe("a check of the folders of a member", () => {
 
   test("finds the same through a runner, and remembers nothing there", async () => {
     const { site, folder, file } = await scene();
-    const { identity: _none, ...plain } = site;
     chmodSync(folder, 0o775);
     rmSync(file);
     const [member] = site.members;
     if (member === undefined) throw new Error("the site has a member");
     const inspector = remoteInspector(localRunner(), []);
-    const [here, there] = [
-      await checkDirectories({ site: plain }),
-      await checkMember(member, inspector, { site: plain }),
-    ];
+    const [here, there] = [await checkDirectories({ site }), await checkMember(member, inspector, { site })];
     expect({ ...there, host: here.host }).toEqual(here);
     expect(here.findings.map(({ code }) => code)).toEqual(["MODE", "FILE_MISSING"]);
     await expect(checkMember(member, inspector, { site, remember: true })).rejects.toMatchObject({ code: "ARGUMENT" });

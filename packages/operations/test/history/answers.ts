@@ -29,9 +29,11 @@ export async function giveAnswer(
   const command = `--keep ${answer.keep.join(" --keep ")} (${answer.place})`;
   const { plan, clustersToAccept } = await machine.planRecovery(answer.keep);
   const open = [...plan.blockers, ...plan.questions];
-  if (plan.choice !== undefined || open.some(isAboutData))
+  // ovnha never changes a member whose cluster has nothing in common with the site's.
+  const needsHelp = needsOtherHelp(world) || open.some(({ code }) => code === "NOT_THE_MEMBER");
+  if (plan.choice !== undefined || (open.some(isAboutData) && !needsHelp))
     checks.report("an answer leads to another question", `${command}: ${open.map(({ text }) => text).join("\n")}`);
-  else if (open.some((question) => !isWithoutSouthbound(question)) && !needsOtherHelp(world))
+  else if (open.some((question) => !isWithoutSouthbound(question)) && !needsHelp)
     checks.report("an answer does not repair the site", `${command}: ${open.map(({ text }) => text).join("\n")}`);
   if (open.length > 0) return { answer, kept: undefined };
 

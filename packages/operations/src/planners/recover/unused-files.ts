@@ -83,8 +83,8 @@ function unusedRebuild(situation: Situation): PlanFinding[] {
 /** Returns whether the site's best file has all log entries from which a prepared file was made. */
 function isContinued(situation: Situation, { cid = "" }: SourceFacts): boolean {
   const { lineage, clusterId = "" } = situation;
-  const { clusterId: origin = "", index = 0 } = lineage.originOf(cid)?.source ?? {};
-  return lineage.upTo(clusterId).includes(origin) && chooseSource(situation).lastIndex >= index;
+  const { clusterId: origin, index = 0 } = lineage.originOf(cid)?.source ?? {};
+  return origin !== undefined && lineage.upTo(clusterId).includes(origin) && chooseSource(situation).lastIndex >= index;
 }
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
