@@ -86,7 +86,9 @@ function preparedByRestore(
   const isChosen = last.successions.some((one) => one.database === key && one.isChosen === true);
   if (last.kind !== "restore" && !isChosen) return undefined;
   const source = spares.find(({ cid }) => last.successions.some(({ to }) => to === cid));
-  return source && { source, restore: last.plan };
+  // The operator may have answered a question since, in favour of other data.
+  const { clusterId: keptId = source?.cid } = options.kept?.[key] ?? {};
+  return source !== undefined && source.cid === keptId ? { source, restore: last.plan } : undefined;
 }
 
 function rank({ lineage }: Situation, family: readonly string[], spare: SourceFacts): Ranked[] {
