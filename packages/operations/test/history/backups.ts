@@ -135,6 +135,7 @@ export class Backups {
         },
         ...(continues && current),
         ...(label && { doubt: label.doubt, identity: label.identity }),
+        ...(!continues && label?.loss?.kind === "rolled-back" && { loss: label.loss }),
         ...{ index, currentMs: nowMs, lastTransaction: transactions.at(-1) ?? NO_TRANSACTION },
       };
       const path = this.#followed.get(key)!;

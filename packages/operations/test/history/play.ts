@@ -370,8 +370,9 @@ class Player {
     if (plan.blockers.length > 0 || plan.isDone) return false;
     for (const key of DATABASE_KEYS) {
       const { kept, isRebuilt, removed } = outcomes[key];
-      if (!hasReached(until, isRebuilt ? "the first rename" : "the end")) continue;
-      const lost = (isRebuilt ? checks.copies(key) : removed).flatMap((copy) =>
+      // The operator has confirmed the loss of the files that the plan removes, however far it gets.
+      const isReplaced = isRebuilt && hasReached(until, "the first rename");
+      const lost = (isReplaced ? checks.copies(key) : removed).flatMap((copy) =>
         missingFrom({ world, key, kept }, copy),
       );
       for (const batch of lost) world.wanted[key].delete(batch);

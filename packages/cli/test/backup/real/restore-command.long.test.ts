@@ -164,7 +164,17 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     const broken = withBrokenStart(site[1] ?? "", 0);
     const packed = join(folder, "packed by hand");
     await promisify(execFile)("tar", ["-czf", packed, "-C", folder, "source.db"]);
-    const stopped = await run("restore", packed, "--site", broken, "--work", work, "--yes");
+    const stopped = await run(
+      "restore",
+      packed,
+      "--accept",
+      "source-behind",
+      "--site",
+      broken,
+      "--work",
+      work,
+      "--yes",
+    );
     expect(stopped.code, stopped.out + stopped.err).toBe(3);
     expect(stopped.out).toContain("failed with exit code 1");
     expect(stopped.out).toContain(`\n  ovnha restore --resume '${work}'\n`);

@@ -60,8 +60,11 @@ function chooseOutcome(diagnosis: Diagnosis): Outcome {
     return { kind: "healthy", voters: runningVoters(diagnosis), questions: criticalFindings(diagnosis) };
   // A restore that is past its commit point is finished, even if the old cluster still has most of its files.
   if (leader === undefined && chooseSource(diagnosis).restore !== undefined) return rebuildCluster(diagnosis);
-  if (canReachQuorum(diagnosis) && !isUnsafeToStart(diagnosis)) return keepCluster(diagnosis);
-  return rebuildCluster(diagnosis);
+  if (!canReachQuorum(diagnosis) || isUnsafeToStart(diagnosis)) return rebuildCluster(diagnosis);
+  const outcome = keepCluster(diagnosis);
+  // An answer can give up the file of a member without which there is no quorum.
+  const isAnswered = diagnosis.options.kept?.[diagnosis.key] !== undefined;
+  return isAnswered && leader === undefined && outcome.kind !== "repair" ? rebuildCluster(diagnosis) : outcome;
 }
 
 function isHealthy(diagnosis: Diagnosis): boolean {
