@@ -30,7 +30,8 @@ test.skipIf(realOvs() === "skip")(
     writeFileSync(lab.path, JSON.stringify(site));
 
     const { code, out } = await ovnha("recover", "--yes");
-    expect(out).toMatch(/only in this cluster: 1 \(Logical_Switch newer\).*backup: .*Logical_Switch handmade/);
+    expect(out).toMatch(/Keep A\. You lose 1 row of B:\n +Logical_Switch newer\n/);
+    expect(out).toMatch(/Keep B\. You lose \d+ rows? of A:\n.*Logical_Switch handmade\n/);
     expect(out).toContain("OVN_IC_Northbound needs a manual repair");
     expect(code).toBe(1);
   },
