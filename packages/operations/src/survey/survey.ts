@@ -1,6 +1,6 @@
 /** One picture of the whole site. `surveySite` takes it, and every planner that moves files works from it. */
 import type { CatalogueEntry } from "@ovnha/backup";
-import type { Continuity } from "@ovnha/backup/internal";
+import type { Continuity, ServedData } from "@ovnha/backup/internal";
 import type { FoundNotice, History, Observation, Verdict } from "@ovnha/cluster/core";
 import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { PlanCode } from "../plan/plan.ts";
@@ -67,6 +67,14 @@ export type UnreadFile = {
   readonly isDispensable?: boolean | undefined;
 };
 
+/** What the Raft log with which a cluster would continue shows of a rollback. `index` and `history` are for the continuity check. */
+export type LogComparison = Pick<ServedData, "history"> & {
+  readonly clusterId: string;
+  readonly index: number;
+  /** The members whose files have a committed transaction that this log lacks. */
+  readonly diverged: readonly string[];
+};
+
 /** A number of rows, and the first of them, such as `Logical_Switch sw0`. */
 export type RowSample = { readonly count: number; readonly examples: readonly string[] };
 
@@ -101,6 +109,8 @@ export interface Survey {
   readonly clusterBackups?: { readonly [Key in DatabaseKey]?: readonly ClusterBackups[] } | undefined;
   /** Whether each working database continues its backups. */
   readonly continuity?: { readonly [Key in DatabaseKey]?: Continuity } | undefined;
+  /** Only of a database that has a stopped member, or no leader. */
+  readonly logs?: { readonly [Key in DatabaseKey]?: LogComparison | undefined } | undefined;
   /** Only if the other facts leave open which data is the site's. */
   readonly uniqueRows?: UniqueRows | undefined;
   /** The rows that clients have stored in each side that was compared. */
@@ -136,6 +146,7 @@ export type Evidence = JudgeOptions &
     | "clusters"
     | "clusterBackups"
     | "continuity"
+    | "logs"
     | "uniqueRows"
     | "comparedRows"
     | "kept"

@@ -11,6 +11,7 @@ import * as hosts from "../../src/survey/edge/hosts.ts";
 import * as memberFile from "../../src/survey/edge/member-file.ts";
 import * as northbounds from "../../src/survey/edge/northbounds.ts";
 import * as places from "../../src/survey/edge/places.ts";
+import * as raftLog from "../../src/survey/edge/raft-log.ts";
 import * as source from "../../src/survey/edge/source.ts";
 import * as setAside from "../../src/survey/edge/spares.ts";
 import type { RowReference, SourceFacts } from "../../src/survey/facts.ts";
@@ -62,6 +63,10 @@ export function mockReads(world: World, backups: Backups): Disposable {
     vi.spyOn(backupInternal, "rowsIn").mockImplementation(async (place) => {
       const [name = "", path] = place.split(":");
       return namesOf((path === undefined ? backups.at(place) : fileAt(world, name, "nb", path))!.data);
+    }),
+    vi.spyOn(raftLog, "readRaftLog").mockImplementation(async (place, wanted) => {
+      const [name = "", path = ""] = place.split(":");
+      return raftLogOf(fileAt(world, name, path === pathOf("nb") ? "nb" : "sb", path)!, wanted);
     }),
     vi.spyOn(setAside, "handMadeOf").mockResolvedValue([]),
     vi.spyOn(source, "readSource").mockImplementation(async (path) => sourceFactsOf(backups.at(path)!, world)),
@@ -116,6 +121,14 @@ function servedDataOf(world: World, request: servedData.ServedRequest): backupIn
       election: election && { term, ...election },
     }),
   };
+}
+
+/** A compacted file knows only the last of its earlier transactions. */
+function raftLogOf(file: ClusterFile, wanted: readonly string[]): raftLog.RaftLog {
+  const { index, snapshotIndex = 0, transactions = [], compacted = 0 } = file;
+  const known = transactions.slice(Math.max(0, compacted - 1));
+  const lacks = wanted.filter((id) => !known.includes(id) && !id.startsWith("0000"));
+  return { snapshotIndex, lastIndex: index, commitIndex: index, lastCommitted: transactions.at(-1), lacks };
 }
 
 function namesOf({ writes, derivedRows }: Data): Set<string> {

@@ -60,6 +60,8 @@ export interface ClusterFile {
   readonly transactions?: readonly string[];
   /** The log index of the last compaction, before which a server has no history. */
   readonly snapshotIndex?: number;
+  /** How many of its transactions that compaction has removed. */
+  readonly compacted?: number;
   /** When the term's leader was elected, by the true clock, and where its log ended then. */
   readonly election?: { readonly atMs: number; readonly index: number };
   /** When the file was last changed, by its host's clock. */
@@ -199,6 +201,7 @@ export class World {
     const { transactions: earlier = [] } = file;
     const transactions = change.data === undefined ? earlier : [...earlier, this.newId()];
     const snapshotIndex = "firstEntry" in change ? file.index : (file.snapshotIndex ?? 0);
+    const compacted = "firstEntry" in change ? transactions.length : (file.compacted ?? 0);
     for (const member of members)
       this.store(member, key, {
         file: {
@@ -206,6 +209,7 @@ export class World {
           ...change,
           transactions,
           snapshotIndex,
+          compacted,
           modifiedMs: this.now.recordedMs,
           serverId: member.disk[key].file!.serverId,
         },

@@ -1,5 +1,6 @@
 /** Lists what an outcome leaves behind, and the data with which it continues. */
-import { checkContinuity } from "@ovnha/backup/internal";
+import type { CatalogueEntry } from "@ovnha/backup";
+import { checkContinuity, type Continuity, type ServedData } from "@ovnha/backup/internal";
 import { HERE } from "@ovnha/cluster/internal/core";
 import { endsWorking, isSavedFile, type Outcome } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
@@ -131,13 +132,19 @@ function backupAhead(situation: Diagnosis, clusterId: string, index: number | un
   const acceptedIndex = acceptance?.acceptedMs === acceptedMs ? acceptance?.index : undefined;
   const isChecked = index !== undefined && checkedLeader(situation)?.clusterId === clusterId;
   const ofServer = isChecked ? options.continuity?.[key] : undefined;
-  const ofFiles = checkContinuity({
-    served: { database, clusterId, atMs: nowMs, index },
-    backups: options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId)?.recent ?? [],
-    acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs, index: acceptedIndex },
-  });
-  const continuity = ofServer?.answer === "no" ? ofServer : ofFiles;
-  if (continuity.answer !== "no") return [];
+  const { recent = [] } = options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId) ?? {};
+  const check = (log: Pick<ServedData, "index" | "history">, backups: readonly CatalogueEntry[]): Continuity =>
+    checkContinuity({
+      served: { database, clusterId, atMs: nowMs, ...log },
+      backups,
+      acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs, index: acceptedIndex },
+    });
+  const log = options.logs?.[key];
+  // A member's file may well end before a backup does, so its transactions speak only about the backups that it has passed.
+  const passed = log?.clusterId === clusterId ? recent.filter((one) => (one.index ?? 0) <= log.index) : [];
+  const answers = [ofServer, check({ index }, recent), log && check(log, passed)];
+  const continuity = answers.find((one) => one?.answer === "no");
+  if (continuity?.answer !== "no") return [];
   const { path, endMs: lastWriteMs } = continuity.backup;
   const copy = { ...copyOf(situation, clusterId, clusterId, [], nowMs), path, lastWriteMs, clientRows: undefined };
   return [{ ...copy, isDisputed: true, isAheadOfCluster: true, isLossAccepted: false }];

@@ -15,10 +15,11 @@ import {
   type Situation,
   situationsOf,
 } from "../situation.ts";
-import type { ClusterBackups, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
+import type { ClusterBackups, ClusterFacts, HandMadeFile, LogComparison, Survey, UnreadFile } from "../survey.ts";
 import { backupsBeforeCut } from "./backups-before-cut.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
 import { filesAheadOfMembers, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
+import { compareLogs, logQuestionOf } from "./log-comparison.ts";
 import type { OffsiteBackups, OffsiteRequest } from "./offsite-backups.ts";
 import type { Places } from "./places.ts";
 import { clusterBackupsIn, continuityOf, isServing, type SearchedSite, siteCatalogue } from "./site-backups.ts";
@@ -33,6 +34,7 @@ export class SiteFiles {
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
   readonly #clusterBackups = new Map<DatabaseKey, ClusterBackups[]>();
   readonly #continuity = new Map<DatabaseKey, { readonly question: string; readonly answer: Continuity }>();
+  readonly #logs = new Map<DatabaseKey, { readonly question: string; readonly answer: LogComparison | undefined }>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
   /** By database and cluster ID. `position` is how far the backup had got when it was read. */
@@ -86,7 +88,9 @@ export class SiteFiles {
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
       if (mayNeedSource(situation) || isBeingReplaced(situation)) await this.#readSources(situation, survey.hosts);
       else await this.#readBeforeCut(situation);
-    await this.#checkContinuity(situationsOf(site, survey.observation, this.#addedTo(survey)));
+    const situations = situationsOf(site, survey.observation, this.#addedTo(survey));
+    await this.#checkContinuity(situations);
+    for (const situation of situations) await this.#compareLogs(situation);
     return this.#addedTo(survey);
   }
 
@@ -104,6 +108,17 @@ export class SiteFiles {
           answer: await continuityOf(this.#places.site, situation, isOutage, this.#signal),
         });
     }
+  }
+
+  /** The answer holds until a stopped member's file changes, or the others hold an election, as they must after a rollback. */
+  async #compareLogs(situation: Situation): Promise<void> {
+    const asked = logQuestionOf(situation);
+    if (asked === undefined) return void this.#logs.delete(situation.key);
+    const { clusterId, reference, others, transactions } = asked;
+    const ends = others.map(({ name, log }) => [name, log]);
+    const question = JSON.stringify([clusterId, reference.name, reference.log.term, ends, transactions]);
+    if (this.#logs.get(situation.key)?.question !== question)
+      this.#logs.set(situation.key, { question, answer: await compareLogs(this.#places, asked) });
   }
 
   /** Counts what clients have stored in each cluster that the members have, if there are several. */
@@ -124,6 +139,7 @@ export class SiteFiles {
       backups: [...new Map(backups.flatMap((one) => (one ? [[one.path, one]] : []))).values()],
       clusterBackups: Object.fromEntries(this.#clusterBackups),
       continuity: Object.fromEntries([...this.#continuity].map(([key, { answer }]) => [key, answer])),
+      logs: Object.fromEntries([...this.#logs].map(([key, { answer }]) => [key, answer])),
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
       unread: [...this.#setAside.values()].flatMap(({ unread }) => unread).concat(...this.#unreadContinuous.values()),
