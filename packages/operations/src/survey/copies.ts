@@ -22,6 +22,8 @@ type Database = {
 
 /** How long a plan's record stands for the operator's consent, in ms. */
 export const CONSENT_MS = 86_400_000;
+/** How long the stop commands of a plan can leave clients free to write, in ms. */
+const STOP_MS = 30_000;
 
 /** The data of one cluster, in the members' files or in its backups. Times are in ms since 1970. What is undefined is not known. */
 export type Copy = {
@@ -133,8 +135,12 @@ function lastConfirmationMs(database: Database, family: readonly string[], nowMs
     const cluster = clusterOf(database, id, nowMs);
     // The choice also takes a rebuilt cluster as confirmed since its lock file's date, which must permit nothing.
     const own = database.options.accepted?.includes(id) === true ? cluster : backupsOf(database, id);
-    // Data that has every row of a verified backup also continues whatever that backup was compared with.
-    const carriedOn = cluster.contains.map((other) => backupsOf(database, other)?.confirmedMs);
+    // Data that has every row of a verified backup, or is on its line, also continues whatever that backup was compared with.
+    const onLine = (database.options.clusterBackups?.[database.key] ?? []).filter(
+      ({ globalRow, isOnlyFirst }) => globalRow !== undefined && globalRow === cluster.globalRow && !isOnlyFirst,
+    );
+    const contained = cluster.contains.map((other) => backupsOf(database, other));
+    const carriedOn = [...contained, ...onLine].map((backups) => backups?.confirmedMs);
     return [own?.isOnlyFirst === true ? undefined : own?.confirmedMs, ...carriedOn];
   });
   return latest(times);
@@ -249,10 +255,13 @@ function isDiscardedByAcceptance(database: Database, source: string, id: string,
 }
 
 /**
- * Returns whether clients have written to a cluster after a plan last acted. If the plan has stopped it and it has no leader, a
- * slightly later write may be a difference of clocks. A plan that has stopped nothing has left clients free to write.
+ * Returns whether clients have written to a cluster after a plan last acted. A plan records its stop just before the stop commands,
+ * and may have been killed between the two, so only the writes during those commands are covered. In the later stages, the servers
+ * are known to have stopped, so a slightly later write is a difference of clocks.
  */
 export function wasWrittenSince({ stage, atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
-  const marginMs = stage === "prepared" || hasLeader(servers) ? 0 : CLOCK_MARGIN_MS;
+  const aheadMs = Math.max(0, ...servers.map(({ disk }) => disk?.clockOffsetMs ?? 0));
+  const stoppedMs = stage === "stopped" ? Math.min(STOP_MS + aheadMs, CLOCK_MARGIN_MS) : CLOCK_MARGIN_MS;
+  const marginMs = stage === "prepared" || hasLeader(servers) ? 0 : stoppedMs;
   return (lastWriteOn(servers) ?? updatedMs) > updatedMs + marginMs;
 }

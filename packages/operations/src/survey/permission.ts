@@ -3,7 +3,8 @@ import { hasLeader } from "./clusters.ts";
 import type { Copies, Copy } from "./copies.ts";
 
 const DAY_MS = 86_400_000;
-const SMALL_PART = 1 / 3;
+/** A wipe bootstrap with at most this part of the kept rows is small. */
+export const SMALL_PART: number = 1 / 3;
 
 /**
  * Returns the copies that the plan may not leave behind.

@@ -1,10 +1,12 @@
 /** The sides of the question of which data is the site's. Each is the best file of a cluster, or one file that is ahead of its own. */
+import type { CatalogueEntry } from "@ovnha/backup";
+import { beginsLower } from "@ovnha/backup/internal";
 import { HERE, majorityOf } from "@ovnha/cluster/internal/core";
 import { clientRows } from "./client-rows.ts";
 import { clustersOf, hasLeader } from "./clusters.ts";
 import type { SourceFacts } from "./facts.ts";
 import { savedFiles } from "./file-evidence.ts";
-import { newestFirst, type Server, STANDALONE } from "./server.ts";
+import { lastIndexOf, newestFirst, type Server, STANDALONE } from "./server.ts";
 import type { Situation } from "./situation.ts";
 import type { KeptData } from "./survey.ts";
 
@@ -36,9 +38,26 @@ export function sidesOf(situation: Situation, ids: readonly string[]): Side[] {
   const sides = ids.flatMap(
     (id) => memberFile(situation, id) ?? singleBackup(situation, id) ?? bestOfCluster(situation, id, ids) ?? [],
   );
-  return sides
-    .filter((side) => side === sides.find(({ at, path }) => at === side.at && path === side.path))
-    .map((side) => ({ ...side, rows: situation.options.comparedRows?.[side.id] ?? side.rows }));
+  return [...Map.groupBy(sides, ({ at, path }) => `${at}:${path}`).values()].flatMap(([side, ...repetitions]) => {
+    if (side === undefined) return [];
+    const isOutrunning = [side, ...repetitions].some((one) => one.isOutrunning === true);
+    return { ...side, isOutrunning, rows: situation.options.comparedRows?.[side.id] ?? side.rows };
+  });
+}
+
+/**
+ * Returns the path of the furthest backup whose writes a side has lost in a rollback, if there is one. The members' files end before
+ * such a backup. For a side that is a backup itself, one of the two began at a lower log index than the other had reached before.
+ */
+export function otherBranchOf({ key, options }: Situation, { kept, servers, path }: Side): string[] {
+  const { recent = [] } = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === kept.clusterId) ?? {};
+  const own = recent.find((backup) => backup.path === path);
+  const isLost = (backup: CatalogueEntry): boolean =>
+    own === undefined
+      ? servers.length > 0 && servers.every((server) => lastIndexOf(server) < (backup.index ?? 0))
+      : beginsLower(own, backup) || beginsLower(backup, own);
+  const [furthest] = recent.filter(isLost).toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
+  return furthest === undefined ? [] : [furthest.path];
 }
 
 function memberFile(situation: Situation, id: string): Side | undefined {

@@ -124,8 +124,9 @@ export class Backups {
       const label = continues && current.doubt === undefined ? undefined : await this.label(key, file);
       if (label?.doubt !== undefined && label.identity !== "unknown") continue;
       if (!continues) this.#followed.set(key, `${BACKUP_DIRECTORY}/continuous/${DATABASE_NAMES[key]}-${nowMs}.db`);
+      const gaps = current === undefined ? [] : [{ fromMs: current.currentMs, toMs: nowMs }];
       const state = {
-        ...({ format: "ovnha-stream", formatVersion: 1, startMs: nowMs, gaps: [] } as const),
+        ...({ format: "ovnha-stream", formatVersion: 1, startMs: nowMs, gaps } as const),
         ...{ database: DATABASE_NAMES[key], clusterId, globalRow: data.line.globalRow },
         ...{
           snapshotBytes: FILE_BYTES,

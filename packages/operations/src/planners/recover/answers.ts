@@ -13,8 +13,9 @@ import {
 } from "../../steps/decision.ts";
 import { clustersOf, hasLeader } from "../../survey/clusters.ts";
 import { savedFiles } from "../../survey/file-evidence.ts";
+import { SMALL_PART } from "../../survey/permission.ts";
 import { namesOf } from "../../survey/server.ts";
-import { type Side, sidesOf } from "../../survey/sides.ts";
+import { otherBranchOf, type Side, sidesOf } from "../../survey/sides.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { ClusterFacts } from "../../survey/survey.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -37,9 +38,12 @@ export function withAnswers(situations: readonly Diagnosis[], decisions: readonl
   const [asked, south] = askedAt < 0 ? [] : situations.slice(askedAt);
   if (asked === undefined) return decisions.map((decision, at) => ({ ...decision, sides: sides[at] }));
 
-  const partners = south === undefined ? [] : allSides(south, sides[askedAt + 1] ?? []);
+  const southSides = sides[askedAt + 1] ?? [];
+  const partners = south === undefined ? [] : allSides(south, southSides);
+  const isSettled = southSides.length === 0 && south?.lostRows.length === 0;
+  const needsPartner = south !== undefined && !(isSettled && partners.every(({ id }) => id === south.clusterId));
   const answers = (sides[askedAt] ?? [])
-    .map((side, _at, all) => answerFor(asked, side, all, south && partnerOf(side, south, partners)))
+    .map((side, _at, all) => answerFor(asked, side, all, needsPartner ? partnerOf(side, south, partners) : undefined))
     .sort((a, b) => a.lostRows - b.lostRows || (b.lastWriteMs ?? 0) - (a.lastWriteMs ?? 0));
   const isOneCluster = new Set(sides[askedAt]?.map(({ kept }) => kept.clusterId)).size === 1;
   const choice = { database: asked.database, cause: isOneCluster ? "data-lost" : "several-clusters", answers } as const;
@@ -71,8 +75,22 @@ function isUnsettled(decision: Decision): boolean {
 function sidesInQuestion(situation: Situation, questions: readonly Question[]): Side[] {
   const rivals = questions.flatMap(({ rivals = [] }) => rivals);
   if (rivals.length === 0) return [];
-  const sides = sidesOf(situation, [ownSide(situation), rivals, situation.alternatives].flat());
+  const ids = [ownSide(situation), rivals, situation.alternatives].flat();
+  const named = sidesOf(situation, ids);
+  const sides = sidesOf(situation, [...ids, ...alsoAtStake(situation, named)]);
   return sides.filter((side) => !sides.some((other) => isOutdatedBy(situation, side, other)));
+}
+
+/**
+ * Returns the IDs of other Northbound data that an answer would leave behind. For example, a wipe bootstrap is small beside the
+ * presumed data, and so raises no question. But it may be larger than the side that the operator chooses.
+ */
+function alsoAtStake(situation: Situation, sides: readonly Side[]): string[] {
+  const { key, accidental, options } = situation;
+  if (key !== "nb" || !isChoice(sides)) return [];
+  const fewestRows = Math.min(...sides.flatMap(({ rows }) => rows ?? []));
+  const bootstraps = accidental.filter((id) => (options.rows?.nb?.[id] ?? 0) > fewestRows * SMALL_PART);
+  return [...bootstraps, ...sides.flatMap((side) => otherBranchOf(situation, side))];
 }
 
 /** Returns the ID of the data with which a plan would continue. If the site's cluster has left no file, that is the latest saved one. */
@@ -109,8 +127,7 @@ function allSides(situation: Situation, inQuestion: readonly Side[]): Side[] {
 }
 
 /** Returns the Southbound on the same members, or in the same set of backups. Otherwise, Southbound keeps its own choice. */
-function partnerOf(north: Side, { clusterId, lostRows }: Diagnosis, sides: readonly Side[]): Side | undefined {
-  if (sides.every(({ id }) => id === clusterId) && lostRows.length === 0) return undefined;
+function partnerOf(north: Side, { clusterId }: Diagnosis, sides: readonly Side[]): Side | undefined {
   const isAlike = ({ kept }: Side): boolean => (kept.source === undefined) === (north.kept.source === undefined);
   const shared = ({ servers }: Side): number =>
     servers.filter(({ name }) => north.servers.some((server) => server.name === name)).length;

@@ -120,7 +120,10 @@ function preparedLeftBehind(situation: Situation, source: Source, nowMs: number)
     const copy = copyOf(situation, source.clusterId, cid, [], nowMs);
     const plan = situation.abandoned.find(({ successions }) => successions.some(({ to }) => to === cid));
     const lastWriteMs = copy.ownRows === 0 ? Number.NEGATIVE_INFINITY : plan?.atMs;
-    return { ...copy, path, lastWriteMs, beganWithRows: true };
+    // A cluster that lacks the entries of its own earlier file was rolled back, however recent its writes are.
+    const origin = situation.lineage.originOf(cid)?.source;
+    const isDisputed = origin?.clusterId === source.clusterId && (origin.index ?? 0) > source.index && copy.ownRows !== 0;
+    return { ...copy, path, lastWriteMs, beganWithRows: true, isDisputed };
   });
 }
 

@@ -6,6 +6,7 @@ import { clustersOf } from "../../survey/clusters.ts";
 import { isPreparedBy } from "../../survey/commit-point.ts";
 import { wasWrittenSince } from "../../survey/copies.ts";
 import { hostFacts, type SourceFacts } from "../../survey/facts.ts";
+import { lastIndexOf } from "../../survey/server.ts";
 import { abandonedRestores, mayBeNew, type Situation } from "../../survey/situation.ts";
 import { chooseSource } from "./source.ts";
 
@@ -80,11 +81,12 @@ function unusedRebuild(situation: Situation): PlanFinding[] {
   return [{ code: "NOT_HEALTHY", text, ...advised(remedy) }];
 }
 
-/** Returns whether the site's best file has all log entries from which a prepared file was made. */
+/** Returns whether the leader, or else the site's best file, has all log entries from which a prepared file was made. */
 function isContinued(situation: Situation, { cid = "" }: SourceFacts): boolean {
-  const { lineage, clusterId = "" } = situation;
+  const { lineage, leader, clusterId = "" } = situation;
   const { clusterId: origin, index = 0 } = lineage.originOf(cid)?.source ?? {};
-  return origin !== undefined && lineage.upTo(clusterId).includes(origin) && chooseSource(situation).lastIndex >= index;
+  const lastIndex = leader === undefined ? chooseSource(situation).lastIndex : lastIndexOf(leader);
+  return origin !== undefined && lineage.upTo(clusterId).includes(origin) && lastIndex >= index;
 }
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
