@@ -85,7 +85,11 @@ export function outcomeOf(world: World, plan: Plan, key: DatabaseKey, copies: re
   const ofLine = copies
     .filter((copy) => copy.data.line === world.lines.get(clusterId) && copy.kind !== "dump" && !removed.includes(copy))
     .sort((a, b) => b.served.trueMs - a.served.trueMs);
-  return { kept: inUse.find(({ hasLeader }) => hasLeader) ?? inUse[0] ?? ofLine[0], isRebuilt: false, removed };
+  // Such a plan starts nothing, and the rebuild that follows takes a backup which is ahead of the files.
+  const onlyStops = plan.kind === "keeper" && effects.every(({ type }) => type === "stop");
+  const ahead = ofLine.find((copy) => onlyStops && copy.clusterId === clusterId && copy.index > (inUse[0]?.index ?? 0));
+  const kept = inUse.find(({ hasLeader }) => hasLeader) ?? ahead ?? inUse[0] ?? ofLine[0];
+  return { kept, isRebuilt: false, removed };
 }
 
 function sourceOf(plan: Plan, key: DatabaseKey, copies: readonly Copy[]): Copy | undefined {

@@ -1,5 +1,5 @@
 /** An operator pastes one of the answers that `recover` prints, while ovn-northd runs and clients write. */
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs } from "@ovnha/testkit";
 import { fault, type Loopback, ovnha, writesOn } from "@ovnha/testkit/loopback";
@@ -37,6 +37,15 @@ async function rollBack(lab: Loopback, members: readonly string[]): Promise<void
   await addSets(await lab.leader(), "since", 1);
 }
 
+/** Lets the rolled-back log grow past the lost entries, and restarts its servers, so that no index, term or history shows the loss. */
+async function outgrow(lab: Loopback, members: readonly string[]): Promise<void> {
+  for (let batch = 0; batch < 150; batch++) await addSets(await lab.leader(), `later${batch}`, 1);
+  const servers = members.map((member) => lab.server(member));
+  for (const server of servers) await server.kill();
+  await Promise.all(servers.map((server) => server.join()));
+  await addSets(await lab.leader(), "elected", 1);
+}
+
 async function expectSettled(lab: Loopback, kept: string, lost: string): Promise<void> {
   await lab.writeToAll();
   for (const member of MEMBERS) {
@@ -65,6 +74,24 @@ describe.skipIf(realOvs() === "skip")("the answers of recover", { timeout: 400_0
     const lab = await startWithBackups();
     await rollBack(lab, ["m1", "m2"]);
     await expectRun(lab, (await answersOf(lab)).find((answer) => answer.includes("nb:m3")) ?? "", 0);
+    await expectSettled(lab, "lost19_1", "since_0");
+  });
+
+  it("rebuild from that file after the others have outgrown it", async () => {
+    const lab = await startWithBackups();
+    await rollBack(lab, ["m1", "m2"]);
+    await outgrow(lab, ["m1", "m2"]);
+    await expectRun(lab, (await answersOf(lab)).find((answer) => answer.includes("nb:m3")) ?? "", 0);
+    await expectSettled(lab, "lost19_1", "since_0");
+  });
+
+  it("bring back the backup that the only survivor has outgrown", async () => {
+    const lab = await startWithBackups();
+    await rollBack(lab, MEMBERS);
+    await outgrow(lab, MEMBERS);
+    for (const server of lab.servers("nb")) await server.kill();
+    for (const member of ["m2", "m3"]) rmSync(lab.server(member).file);
+    await expectRun(lab, (await answersOf(lab)).find((answer) => answer.includes("OVN_Northbound")) ?? "", 0);
     await expectSettled(lab, "lost19_1", "since_0");
   });
 

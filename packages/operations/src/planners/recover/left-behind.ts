@@ -144,7 +144,9 @@ function backupAhead(situation: Diagnosis, clusterId: string, index: number | un
     });
   const log = options.logs?.[key];
   // A member's file may well end before a backup does, so its transactions speak only about the backups that it has passed.
-  const passed = log?.clusterId === clusterId ? recent.filter((one) => (one.index ?? 0) <= log.index) : [];
+  const passed = recent
+    .map((one) => ({ ...one, index: one.state?.index ?? one.manifest?.cluster?.index }))
+    .filter((one) => log?.clusterId === clusterId && (one.index ?? 0) <= log.index);
   const answers = [ofServer, check({ index }, recent), log && check(log, passed)];
   const continuity = answers.find((one) => one?.answer === "no");
   if (continuity?.answer !== "no") return [];

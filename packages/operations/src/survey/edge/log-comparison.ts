@@ -14,6 +14,9 @@ import { withMemberFile } from "./member-file.ts";
 import type { Places } from "./places.ts";
 import { type RaftLog, readRaftLog } from "./raft-log.ts";
 
+const LAG_MS = 30_000;
+const CLOCKS_APART_MS = 1_000;
+
 export type LogQuestion = {
   readonly clusterId: string;
   /** The leader, or else the member with the newest log. */
@@ -37,8 +40,16 @@ export function logQuestionOf({ key, clusterId = "", servers, leader, options }:
   // A leader answers the continuity check itself, and ovn-northd fills Southbound again.
   const backups = leader === undefined && key === "nb" ? options.clusterBackups?.nb : undefined;
   const { recent = [] } = backups?.find((summary) => summary.clusterId === clusterId) ?? {};
-  const transactions = recent.flatMap((backup) => lastTransactionOf(backup) ?? []);
+  const transactions = recent
+    .filter(({ endMs }) => !mayHaveLagged(reference, endMs))
+    .flatMap((backup) => lastTransactionOf(backup) ?? []);
   return others.length + transactions.length === 0 ? undefined : { clusterId, reference, others, transactions };
+}
+
+/** A backup's log index is only a lower bound. So a member that stopped just before it ended may lack its last transaction. */
+function mayHaveLagged({ file }: Server, endMs: number): boolean {
+  const beforeMs = endMs - (file?.lastWriteMs ?? Number.NaN);
+  return -CLOCKS_APART_MS <= beforeMs && beforeMs < LAG_MS;
 }
 
 /** Returns undefined if the reference's file cannot be read. A compaction removes the evidence about the entries before it. */
