@@ -22,7 +22,13 @@ export {
   readStreamState,
   unknownCoverage,
 } from "./catalogue/edge/streams.ts";
-export { type ContinuousEntry, hasManifest, isContinuous, lastTransactionOf, type ManifestEntry } from "./catalogue/entry.ts";
+export {
+  type ContinuousEntry,
+  hasManifest,
+  isContinuous,
+  lastTransactionOf,
+  type ManifestEntry,
+} from "./catalogue/entry.ts";
 export { describeDoubt, type Identity } from "./catalogue/identity.ts";
 export { beginsLower, hasLaterChanges } from "./catalogue/order.ts";
 export { backupReachOf } from "./catalogue/reach.ts";

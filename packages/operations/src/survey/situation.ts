@@ -26,6 +26,7 @@ import {
   isSameAddress,
   isWhole,
   type Listed,
+  lastIndexOf,
   newestFirst,
   ownerOf,
   type Server,
@@ -229,4 +230,14 @@ export function abandonedRestores({ key, options, abandoned }: Situation): PlanR
     .filter(({ successions }) => successions.some((one) => one.database === key));
   const end = plans.findIndex((record) => record.stage === "undone" || !isAbandonedRestore(record, abandoned));
   return end < 0 ? plans : plans.slice(0, end);
+}
+
+/** Returns whether an abandoned plan was made from more log entries of the site's cluster than its members have now. */
+export function isBehindOwnPlan({ key, clusterId, servers, abandoned }: Situation): boolean {
+  const lastIndex = Math.max(...servers.filter((server) => server.clusterId === clusterId).map(lastIndexOf));
+  return abandoned
+    .flatMap(({ successions }) => successions)
+    .some(
+      ({ database, source }) => database === key && source?.clusterId === clusterId && (source?.index ?? 0) > lastIndex,
+    );
 }

@@ -73,6 +73,8 @@ export type LogComparison = Pick<ServedData, "history"> & {
   readonly index: number;
   /** The members whose files have a committed transaction that this log lacks. */
   readonly diverged: readonly string[];
+  /** The members whose last committed transaction it has. */
+  readonly continued: readonly string[];
 };
 
 /** A number of rows, and the first of them, such as `Logical_Switch sw0`. */

@@ -38,10 +38,12 @@ export function forbiddenLosses(choice: Choice, leftBehind: readonly Copy[]): Lo
  * The founding outage must heal without a question, so the few writes of one day after a wipe may be lost. So may those of a small
  * second cluster that splits off from a working one. The copy must really have begun empty, in place of other data.
  */
-function hasOnlyStrayWrites({ key, discardedNorthbound }: Choice, kept: Copy, left: Copy): boolean {
+function hasOnlyStrayWrites({ world, key, discardedNorthbound }: Choice, kept: Copy, left: Copy): boolean {
   const { line, writes } = left.data;
   if (line === kept.data.line || !line.isReplacement) return false;
-  const usedMs = writes.at(-1)!.at.trueMs - writes[0]!.at.trueMs;
+  // A cluster that an operator has given up and then put back is in use anew.
+  const sinceMs = Math.max(writes[0]!.at.trueMs, world.wantedAgainMs(key, writes[0]!.batch));
+  const usedMs = writes.at(-1)!.at.trueMs - sinceMs;
   const isSmall = 3 * rowsOf(left.data) <= rowsOf(kept.data) + kept.data.derivedRows;
   const isFromSameWipe = discardedNorthbound.some(({ began }) => Math.abs(began.trueMs - line.began.trueMs) < DAY_MS);
   const isRefill = key === "sb" && (kept.hasLeader || isFromSameWipe);

@@ -201,7 +201,7 @@ export class World {
     const { transactions: earlier = [] } = file;
     const transactions = change.data === undefined ? earlier : [...earlier, this.newId()];
     const snapshotIndex = "firstEntry" in change ? file.index : (file.snapshotIndex ?? 0);
-    const compacted = "firstEntry" in change ? transactions.length : (file.compacted ?? 0);
+    const compacted = "firstEntry" in change ? earlier.length : (file.compacted ?? 0);
     for (const member of members)
       this.store(member, key, {
         file: {
@@ -249,7 +249,12 @@ export class World {
    */
   isWanted(key: DatabaseKey, batch: Batch, servedMs: number): boolean {
     if (!this.#served.has(batch)) return false;
-    return this.wanted[key].has(batch) && servedMs >= (this.#regretted[key].get(batch) ?? 0);
+    return this.wanted[key].has(batch) && servedMs >= this.wantedAgainMs(key, batch);
+  }
+
+  /** Returns 0 for a batch that was never given up. */
+  wantedAgainMs(key: DatabaseKey, batch: Batch): number {
+    return this.#regretted[key].get(batch) ?? 0;
   }
 
   /** Returns the site to its present state when the result is disposed of. */

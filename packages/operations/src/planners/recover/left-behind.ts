@@ -122,7 +122,8 @@ function preparedLeftBehind(situation: Situation, source: Source, nowMs: number)
     const lastWriteMs = copy.ownRows === 0 ? Number.NEGATIVE_INFINITY : plan?.atMs;
     // A cluster that lacks the entries of its own earlier file was rolled back, however recent its writes are.
     const origin = situation.lineage.originOf(cid)?.source;
-    const isDisputed = origin?.clusterId === source.clusterId && (origin.index ?? 0) > source.index && copy.ownRows !== 0;
+    const isAhead = origin?.clusterId === source.clusterId && (origin.index ?? 0) > source.index;
+    const isDisputed = isAhead && (lastWriteMs ?? Number.POSITIVE_INFINITY) > (source.decidedMs ?? 0);
     return { ...copy, path, lastWriteMs, beganWithRows: true, isDisputed };
   });
 }

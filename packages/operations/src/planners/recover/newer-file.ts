@@ -8,11 +8,15 @@ import { ask, isAccepted, type MemberRepair, withRival } from "./repair.ts";
 import { memberSide } from "../../survey/sides.ts";
 import type { Situation } from "../../survey/situation.ts";
 
+/** A file's time has whole seconds, and the offset of its host's clock is known only roughly. In ms. */
+const FILE_TIME_MARGIN_MS = 3_000;
+
 /** `lastIndex`: the end of the log with which the cluster goes on. */
 export function guardNewerFile(situation: Situation, repair: MemberRepair, lastIndex: number): MemberRepair {
   const { server } = repair;
   if ((repair.kind !== "start" && repair.kind !== "rejoin") || server.clusterId !== situation.clusterId) return repair;
-  const missing = server.committed - sharedUntil(situation.leader?.view.status, server.log.term, lastIndex);
+  const term = isOfReusedTerm(situation, server) ? Number.NaN : server.log.term;
+  const missing = server.committed - sharedUntil(situation.leader?.view.status, term, lastIndex);
   if (missing <= 0 && situation.options.logs?.[situation.key]?.diverged.includes(server.name) !== true) return repair;
   // The comparison of the logs does not count the entries.
   const entries = (one: string, many: string): string => (missing > 0 ? plural(missing, one, many) : many);
@@ -30,6 +34,21 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
     ["--accept", "newer-file"],
   );
   return withRival(question, rival);
+}
+
+/**
+ * If a compaction keeps the logs from being compared, a rollback can still show in the term numbers, which are used again. A stopped
+ * member's file is then older than the election of its own term. That also happens after a clock has jumped, so the suspicion ends if
+ * its Northbound has no row that the cluster lacks.
+ */
+function isOfReusedTerm({ key, leader, options }: Situation, { name, disk }: Server): boolean {
+  if (options.logs?.[key]?.continued.includes(name) === true) return false;
+  const { seen, status } = leader?.view ?? {};
+  const electedMs = (seen?.status?.atMs ?? Number.NaN) - (status?.electionWon?.agoMs ?? Number.NaN);
+  const modifiedMs = (disk?.file?.modifiedMs ?? Number.NaN) - (disk?.clockOffsetMs ?? 0);
+  const compared = Object.values(options.uniqueRows?.[`nb:${name}`] ?? {});
+  const hasOwnRows = compared.length === 0 ? key === "nb" : compared.some(({ count }) => count > 0);
+  return modifiedMs + FILE_TIME_MARGIN_MS < electedMs && hasOwnRows;
 }
 
 /** Returns how to get the server's extra entries back. A backup is preferred, because it needs no copy and has been verified. */

@@ -62,9 +62,12 @@ export async function compareLogs(places: Places, question: LogQuestion): Promis
   const { snapshotIndex, lastIndex: index, lacks } = log;
   const hasDiverged = (end: RaftLog | undefined): boolean =>
     end !== undefined && snapshotIndex <= end.commitIndex && lacks.includes(end.lastCommitted ?? "");
+  const isContinued = (end: RaftLog | undefined): boolean =>
+    end?.lastCommitted !== undefined && !lacks.includes(end.lastCommitted);
   return {
     clusterId,
     diverged: others.filter((_, at) => hasDiverged(ends[at])).map(({ name }) => name),
+    continued: others.filter((_, at) => isContinued(ends[at])).map(({ name }) => name),
     index,
     history: { length: index - snapshotIndex + 1, lacks },
   };

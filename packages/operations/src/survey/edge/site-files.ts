@@ -8,6 +8,7 @@ import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
 import {
   checkedLeader,
+  isBehindOwnPlan,
   isBeingReplaced,
   abandonedRestores,
   mayBeNew,
@@ -168,7 +169,7 @@ export class SiteFiles {
     const hasUnusedRestore = abandonedRestores(situation).length > 0;
     const mayHideFiles =
       asideFiles(situation, hosts).length > 0 &&
-      (hasUnusedRestore || (!lineage.wasChosen(clusterId) && mayBeNew(situation)));
+      (hasUnusedRestore || isBehindOwnPlan(situation) || (!lineage.wasChosen(clusterId) && mayBeNew(situation)));
     // The source of a restore counts like any backup, also if the site file does not name its folder.
     const source = hosts.sources.find(({ database, cid }) => database === key && !present.includes(cid ?? ""));
     if (isAlone && !mayHideFiles && backup === undefined && source === undefined && followed.length === 0) return;
