@@ -111,7 +111,7 @@ export interface Survey {
   readonly clusterBackups?: { readonly [Key in DatabaseKey]?: readonly ClusterBackups[] } | undefined;
   /** Whether each working database continues its backups. */
   readonly continuity?: { readonly [Key in DatabaseKey]?: Continuity } | undefined;
-  /** Only of a database that has a stopped member, or no leader. */
+  /** Only of a database that has a stopped member, no leader, or backups of Northbound. */
   readonly logs?: { readonly [Key in DatabaseKey]?: LogComparison | undefined } | undefined;
   /** Only if the other facts leave open which data is the site's. */
   readonly uniqueRows?: UniqueRows | undefined;

@@ -212,7 +212,8 @@ export class Checks {
           file.data.derivedRows >= original.derivedRows;
         if (isBackedUp && answer === "yes" && !hasAll)
           this.report("the catalogue confirms a cluster that recover discards", detail);
-        if (before[key] === line && savedLine(key) === file.data.line)
+        // If the kept data has no rows, there is nothing that saved state could protect.
+        if (before[key] === line && savedLine(key) === file.data.line && original.writes.length > 0)
           this.report("doctor saves a cluster that recover discards", detail);
       }
     }

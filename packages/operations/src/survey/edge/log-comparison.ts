@@ -27,7 +27,7 @@ export type LogQuestion = {
   readonly transactions: readonly string[];
 };
 
-/** Returns what there is to compare. Undefined if there is nothing, as on a healthy site. */
+/** Returns what there is to compare. Undefined if there is nothing. */
 export function logQuestionOf({ key, clusterId = "", servers, leader, options }: Situation): LogQuestion | undefined {
   const own = (clustersOf(servers).get(clusterId) ?? []).filter(
     ({ file, flaw }) => flaw === undefined && file?.format === "clustered",
@@ -37,11 +37,12 @@ export function logQuestionOf({ key, clusterId = "", servers, leader, options }:
   const others = own
     .filter(({ state }) => leader === undefined || state !== "answers")
     .filter(({ file }) => file?.lastWriteMs !== reference.file?.lastWriteMs);
-  // A leader answers the continuity check itself, and ovn-northd fills Southbound again.
-  const backups = leader === undefined && key === "nb" ? options.clusterBackups?.nb : undefined;
+  // ovn-northd fills Southbound again.
+  const backups = key === "nb" ? options.clusterBackups?.nb : undefined;
   const { recent = [] } = backups?.find((summary) => summary.clusterId === clusterId) ?? {};
   const transactions = recent
-    .filter(({ endMs }) => !mayHaveLagged(reference, endMs))
+    // A leader's own history covers the backups that are too recent to have an index here.
+    .filter(({ index, endMs }) => (leader === undefined ? !mayHaveLagged(reference, endMs) : index !== undefined))
     .flatMap((backup) => lastTransactionOf(backup) ?? []);
   return others.length + transactions.length === 0 ? undefined : { clusterId, reference, others, transactions };
 }

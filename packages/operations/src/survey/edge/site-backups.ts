@@ -100,9 +100,20 @@ export async function continuityOf(
   const { acceptedMs } = options.history?.databases[database] ?? {};
   const openBucket = isOutage ? undefined : site.bucket?.openForComparison;
   return await readContinuity(
-    { database, clusterId, isChosen: clusterId !== undefined },
+    { database, clusterId, isChosen: clusterId !== undefined && !isUnapprovedCopy(situation, clusterId) },
     { servers: site, site, directories: backupDirectories(site), openBucket, acceptedMs, signal },
   );
+}
+
+/**
+ * Returns whether somebody has made a cluster by hand from the site's own data, and nobody has accepted it. The choice takes it for
+ * the successor of that data without looking at its rows. For example, an operator rebuilds a cluster from a file that was emptied.
+ */
+function isUnapprovedCopy({ key, lineage, options }: Situation, clusterId: string): boolean {
+  if (lineage.wasChosen(clusterId) || options.accepted?.includes(clusterId) === true) return false;
+  const { globalRow } = options.clusters?.[key]?.[clusterId] ?? {};
+  const backups = options.clusterBackups?.[key] ?? [];
+  return globalRow !== undefined && backups.some((one) => one.clusterId !== clusterId && one.globalRow === globalRow);
 }
 
 /** Returns whether a database has a leader, or a running standalone server. */
