@@ -82,8 +82,10 @@ function choose(
   const clusters = all.map((one) => (all.some((other) => carriesOn(one, other)) ? { ...one, isRejected: false } : one));
   const undecided = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters, nowMs));
   const open = undecided.filter((cluster) => !undecided.some((other) => carriesOn(other, cluster)));
+  const carriesOnSuccessor = (cluster: Cluster, original: Cluster): boolean =>
+    clusters.some((other) => carriesOn(cluster, other) && succeeds(other, original, nowMs));
   const bootstraps = clusters.filter((cluster) =>
-    open.some((original) => isWipeBootstrap(cluster, original, clusters, nowMs)),
+    open.some((one) => isWipeBootstrap(cluster, one, clusters, nowMs) && !carriesOnSuccessor(cluster, one)),
   );
   const result = (
     clusterId: string | undefined,
@@ -209,7 +211,7 @@ function succeeds(cluster: Cluster, earlier: Cluster, nowMs: number): boolean {
   if (cluster === earlier || !isUsedLater(cluster, earlier, nowMs)) return false;
   const { confirmedMs = Number.NaN, firstMs = Number.NaN } = cluster;
   const endMs = inUseUntil(earlier, cluster, nowMs);
-  if (confirmedMs > (earlier.firstMs ?? Number.NEGATIVE_INFINITY)) return true;
+  if (isApproved(cluster) && confirmedMs > (earlier.firstMs ?? Number.NEGATIVE_INFINITY)) return true;
   return isSameLine(cluster, earlier) && (endMs <= firstMs || cluster.ancestors.includes(earlier.clusterId));
 }
 

@@ -24,7 +24,7 @@ export const RECORD_PREFIX = ".ovnha-plan.";
 /** One cluster has taken the place of others. */
 export interface Succession {
   readonly database: DatabaseKey;
-  /** The cluster that the members had, first; then that of the source, and those that were given up. */
+  /** The site's cluster before the plan, first; then that of the source, and those that were given up. */
   readonly from: readonly string[];
   readonly to: string;
   /** Of a new cluster: its first log index, and the file that it was made from. */
@@ -200,7 +200,7 @@ const NAME_LENGTH_MAX = 300;
 
 /** Returns which cluster the plan puts in the place of which others. Undefined if the members keep what they have. */
 export function successionOf(
-  { kind, steps, clusterIds, givesUp, chosen }: Plan,
+  { kind, steps, clusterIds, givesUp, accidental, chosen }: Plan,
   key: DatabaseKey,
   facts?: PlanState["facts"],
 ): Succession | undefined {
@@ -223,9 +223,11 @@ export function successionOf(
   const fetched = actions.find((action) => action.kind === "fetch" && action.to === path);
   const name = fetched?.kind === "fetch" && fetched.at !== HERE ? `${fetched.at}:${fetched.from}` : path;
   const last = expect.term === undefined ? {} : { term: expect.term, lastWriteMs: made?.finished?.dateMs };
+  // An undo returns saved state to the first cluster, which must not be a wipe bootstrap.
+  const former = isId(own) && accidental?.includes(own) === true ? expect.clusterId : own;
   return {
     database: key,
-    from: [...new Set([own, expect.clusterId, ...others].filter(isId))],
+    from: [...new Set([former, own, expect.clusterId, ...others].filter(isId))],
     to,
     index: made?.finished?.index,
     source: { name: name.slice(-NAME_LENGTH_MAX), clusterId: expect.clusterId, index: expect.index, ...last },

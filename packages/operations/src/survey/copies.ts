@@ -86,6 +86,7 @@ export function copyOf(
   const isBeginningKnown = isInFiles && facts?.began !== "unknown";
   const inFilesMs = facts?.lastWriteMs ?? lastWriteOn(servers) ?? (isBeginningKnown ? facts?.bornMs : undefined);
   const lastWriteMs = isInFiles ? inFilesMs : backups?.lastMs;
+  const isCounted = options.rows?.[key]?.[id] !== undefined || backups?.hasUncountedWrites !== true;
   return {
     clusterId: id,
     servers,
@@ -96,9 +97,9 @@ export function copyOf(
     isBeginningKnown,
     firstWriteMs: isInFiles ? facts?.bornMs : backups?.firstMs,
     lastWriteMs,
-    clientRows: options.rows?.[key]?.[id] ?? backups?.clientRows,
+    clientRows: isCounted ? (options.rows?.[key]?.[id] ?? backups?.clientRows) : undefined,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
-    size: sizeOf(situation, id) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
+    size: (isCounted ? sizeOf(situation, id) : undefined) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
     ownRows: options.uniqueRows?.[id]?.[source]?.count,
     isLossAccepted: hasRecordedConsent(situation, source, id, servers, nowMs),
   };

@@ -48,6 +48,8 @@ export type ClusterBackups = {
   readonly beganWithRows?: boolean | undefined;
   /** The backups for the continuity check of the cluster's files. */
   readonly recent?: readonly CatalogueEntry[] | undefined;
+  /** The continuous backup has log entries that the row counts do not cover. */
+  readonly hasUncountedWrites?: boolean | undefined;
   /** Of the most recent full backup. Undefined if there is only a continuous backup. */
   readonly clientRows: number | undefined;
   readonly totalRows: number | undefined;

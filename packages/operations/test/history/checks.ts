@@ -212,8 +212,7 @@ export class Checks {
           file.data.derivedRows >= original.derivedRows;
         if (isBackedUp && answer === "yes" && !hasAll)
           this.report("the catalogue confirms a cluster that recover discards", detail);
-        // If the kept data has no rows, there is nothing that saved state could protect.
-        if (before[key] === line && savedLine(key) === file.data.line && original.writes.length > 0)
+        if (before[key] === line && savedLine(key) === file.data.line)
           this.report("doctor saves a cluster that recover discards", detail);
       }
     }

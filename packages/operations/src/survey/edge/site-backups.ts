@@ -67,6 +67,8 @@ export async function siteCatalogue(
 export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, observedMs: number): ClusterBackups[] {
   return catalogue.clustersHere().flatMap(({ clusterId, globalRow, path, firstMs, lastMs, rows, evidence }) => {
     if (clusterId === undefined || path === undefined) return [];
+    const recent = catalogue.recent(clusterId, observedMs);
+    const countedAt = Math.max(...recent.map(({ manifest }) => manifest?.cluster?.index ?? 0));
     return {
       clusterId,
       globalRow,
@@ -78,7 +80,8 @@ export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, obs
       isOnlyFirst: evidence.isOnlyFirst,
       isRejected: evidence.isRejected,
       beganWithRows: evidence.beganWithRows,
-      recent: catalogue.recent(clusterId, observedMs),
+      recent,
+      hasUncountedWrites: recent.some(({ state }) => (state?.index ?? 0) > countedAt),
       clientRows: rows && clientRows(key, rows),
       totalRows: rows && Object.values(rows).reduce((sum, count) => sum + count, 0),
     };
