@@ -2,6 +2,7 @@
  * Whatever a site's past, every command keeps the right data or asks, and the commands agree. `OVNHA_HISTORIES` sets the number of
  * random histories, and `OVNHA_SEED` selects other ones.
  */
+import { readFileSync } from "node:fs";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -36,7 +37,10 @@ const OUTCOMES = [
   ...["restore asks", "restore runs", "catalogue answers no for a discarded cluster"],
 ];
 
-test.each(Object.entries(EXAMPLES))("%s", async (_name, history) => {
+/** Random histories that have failed, after shrinking. */
+const SHRUNK: Record<string, History> = JSON.parse(readFileSync(new URL("shrunk.json", import.meta.url), "utf8"));
+
+test.each(Object.entries({ ...EXAMPLES, ...SHRUNK }))("%s", async (_name, history) => {
   const result = await play(history);
   if (result.violations.length > 0) expect.fail(`\n${describeFailure(result)}`);
   expect(result.log).toHaveLength(history.events.length);
