@@ -7,12 +7,13 @@ import type { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
 import type { TransactionPlace } from "../record/file-record.ts";
 import type { DatabaseContent } from "../rows/database-content.ts";
+import type { RowBefore } from "../rows/table-rows.ts";
 import type { Window } from "../scan/window.ts";
 import { type Link, TableCounts, TURN_ITEMS, targetOf } from "./table-counts.ts";
 import { Tally } from "./tally.ts";
 
-/** A row and its bytes before a change; undefined if it did not exist. */
-type Changed = { readonly table: TableCounts; readonly uuid: string; readonly before: Uint8Array | undefined };
+/** A row, and what it was before a change. */
+type Changed = { readonly table: TableCounts; readonly uuid: string; readonly before: RowBefore };
 
 /** What is kept about a changed row until its entry is accepted. */
 const CHANGE_BYTES = 250;
@@ -51,7 +52,7 @@ export class Committer {
     if (unreadable === undefined) for (const change of this.#changes) yield* this.#follow(change);
     const reason = unreadable ?? (yield* this.#check());
     for (const { table, uuid, before } of reason === undefined ? [] : this.#changes.toReversed()) {
-      const row = yield* parsed(table, uuid, before);
+      const row = yield* table.rows.columnsBefore(uuid, before);
       // The counts have not followed an entry that could not be read.
       yield* unreadable === undefined ? this.#put(table, uuid, row) : table.rows.replace(uuid, row);
     }
@@ -88,7 +89,7 @@ export class Committer {
         const { table, uuid, before } = change;
         // Applying a difference has checked its values.
         if (before !== undefined && transaction.isDiff) continue;
-        const row = yield* parsed(table, uuid, table.rows.bytesOf(uuid));
+        const row = yield* table.rows.columnsOf(uuid);
         if (row === undefined) continue;
         const values = yield* table.rows.decodeInSlices(uuid, row);
         if (this.#isStrict) checkRanges(table, uuid, values, Object.keys(row));
@@ -156,7 +157,7 @@ export class Committer {
     for (const [table, uuid] of rows) {
       if (this.#isDue()) yield undefined;
       if (table.rows.schema.isRoot || !table.rows.has(uuid) || (yield* this.#isHeld(table, uuid))) continue;
-      const row = yield* parsed(table, uuid, table.rows.bytesOf(uuid));
+      const row = yield* table.rows.columnsOf(uuid);
       for (const link of table.links.filter((each) => each.isStrong))
         for (const element of table.elementsOf(link, row))
           rows.push([this.#table(link.target), targetOf(link, element)]);
@@ -210,7 +211,7 @@ export class Committer {
     yield* this.#follow(change);
   }
 
-  #record(table: TableCounts, uuid: string, before: Uint8Array | undefined): Changed {
+  #record(table: TableCounts, uuid: string, before: RowBefore): Changed {
     this.#budget.take(CHANGE_BYTES, "the changes of one entry");
     const change = { table, uuid, before };
     this.#changes.push(change);
@@ -222,8 +223,8 @@ export class Committer {
     const { table, uuid, before } = change;
     if (this.#isDue()) yield undefined;
     if (table.links.length === 0 && table.rows.schema.indexes.length === 0) return;
-    const after = yield* parsed(table, uuid, table.rows.bytesOf(uuid));
-    const keys = yield* table.follow(uuid, yield* parsed(table, uuid, before), after, (link, target, amount) => {
+    const [old, now] = yield* table.rows.sidesOf(uuid, before);
+    const keys = yield* table.follow(uuid, old, now, (link, target, amount) => {
       const moved = this.#moved.get(link) ?? new Tally(this.#budget);
       this.#moved.set(link, moved);
       moved.add(target, amount);
@@ -247,14 +248,6 @@ export class Committer {
   #table(name: string): TableCounts {
     return this.#tables.get(name) as TableCounts;
   }
-}
-
-function* parsed(
-  { rows }: TableCounts,
-  uuid: string,
-  bytes: Uint8Array | undefined,
-): Generator<undefined, JsonObject | undefined> {
-  return bytes === undefined ? undefined : yield* rows.parseInSlices(uuid, bytes);
 }
 
 /** Checks the ranges and lengths of decoded values, which only the encoder does. @throws DbFileError `BAD_TRANSACTION` */

@@ -82,6 +82,7 @@ export function* replayInPlace(
     for (const change of changes) if (witnesses !== undefined) yield* witnesses.follow(change);
     return true;
   });
+  yield* naive.close();
   if (witnesses !== undefined) {
     for (const [name, uuids] of touched)
       if (witnesses.isNeeded(name, uuids.size > 0)) yield* load(snapshot, tableOf(checked, name), uuids, witnesses);

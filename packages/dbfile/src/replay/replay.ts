@@ -255,6 +255,7 @@ function* run(
     if (step.transaction !== undefined) transactions++;
   }
   if (content === undefined) throw new DbFileError("BAD_RECORD", "the file has no schema");
+  yield* content.close();
   return {
     content,
     index,

@@ -97,6 +97,8 @@ export class TableCounts {
     report: (link: Link, target: string, amount: number) => void,
   ): Generator<undefined, void> {
     for (const link of this.links) {
+      // A change of an open row shares the values that it has not touched.
+      if (before !== undefined && after !== undefined && before[link.column] === after[link.column]) continue;
       const [old, now] = [this.elementsOf(link, before), this.elementsOf(link, after)];
       const note = (target: string, amount: number): void => {
         // ovsdb-server does not count a strong reference of a row to itself.
@@ -131,6 +133,7 @@ export class TableCounts {
   *eachRow(
     visit: (uuid: string, row: JsonObject) => Generator<undefined, void> | undefined,
   ): Generator<undefined, void> {
+    yield* this.rows.settle();
     let cost = 0;
     for (const [uuid, bytes] of this.rows.entries()) {
       const work = visit(uuid, yield* this.rows.parseInSlices(uuid, bytes));

@@ -3,6 +3,7 @@ import type { JsonObject } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import type { DatabaseContent } from "../rows/database-content.ts";
 import { RowMap } from "../rows/row-map.ts";
+import type { RowBefore } from "../rows/table-rows.ts";
 import { readUuidText } from "../rows/uuid-bytes.ts";
 import { KeySieve } from "./key-sieve.ts";
 import { type Link, TableCounts, targetOf } from "./table-counts.ts";
@@ -11,8 +12,8 @@ import { Tally } from "./tally.ts";
 /** The bytes of a row in a `RowMap` that is used as a set. */
 export const MARK: Uint8Array = new Uint8Array(1);
 
-/** A row that an entry has changed, and its bytes before; undefined if it did not exist. */
-export type Change = { readonly table: string; readonly uuid: string; readonly before: Uint8Array | undefined };
+/** A row that an entry has changed, and what it was before. */
+export type Change = { readonly table: string; readonly uuid: string; readonly before: RowBefore };
 
 /** Picks the witnesses among the unchanged rows of one table. */
 export type Search = {
@@ -65,11 +66,9 @@ export class Witnesses {
   *follow({ table: name, uuid, before }: Change): Generator<undefined, void> {
     const table = this.#table(name);
     const { rows, links } = table.counts;
-    const after = rows.bytesOf(uuid);
-    if (after === undefined) this.#release(table, uuid);
+    if (!rows.has(uuid)) this.#release(table, uuid);
     if (links.length === 0 && rows.schema.indexes.length === 0) return;
-    const old = before === undefined ? undefined : yield* rows.parseInSlices(uuid, before);
-    const now = after === undefined ? undefined : yield* rows.parseInSlices(uuid, after);
+    const [old, now] = yield* rows.sidesOf(uuid, before);
     const keys = yield* table.counts.follow(uuid, old, now, (link, to, amount) => {
       const target = this.#table(link.target);
       const isKnown = !readUuidText(to, this.#uuid) || target.targets.get(this.#uuid) !== undefined;

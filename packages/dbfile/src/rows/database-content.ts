@@ -7,7 +7,7 @@ import type { TransactionPlace } from "../record/file-record.ts";
 import type { Readable, Window } from "../scan/window.ts";
 import { FileBytes } from "./file-bytes.ts";
 import { scanRows } from "./row-scanner.ts";
-import { TableRows, wordsText } from "./table-rows.ts";
+import { type RowBefore, TableRows, wordsText } from "./table-rows.ts";
 import { readUuidText } from "./uuid-bytes.ts";
 
 export class DatabaseContent {
@@ -42,14 +42,14 @@ export class DatabaseContent {
   }
 
   /**
-   * Applies a transaction of a file. Yields now and then. `onRow` is called before each row changes, with its bytes if it exists.
+   * Applies a transaction of a file. Yields now and then. `onRow` is called for each row that changes.
    *
    * @throws DbFileError `BAD_TRANSACTION`; the content is then between two states.
    */
   *apply(
     transaction: TransactionPlace,
     window: Window,
-    onRow?: (table: TableRows, uuid: string, before: Uint8Array | undefined) => void,
+    onRow?: (table: TableRows, uuid: string, before: RowBefore) => void,
   ): Generator<undefined, void> {
     if (transaction.fault !== undefined)
       throw new DbFileError("BAD_TRANSACTION", transaction.fault, { offset: transaction.span.start });
@@ -63,14 +63,16 @@ export class DatabaseContent {
       yield* scanRows(window, name, span, {
         expect: (rows) => table.reserve(rows),
         take: (uuid, row, isOwned, offset) => {
-          if (onRow !== undefined) {
-            const text = wordsText(uuid);
-            onRow(table, text, table.bytesOf(text));
-          }
-          return table.apply(uuid, row, transaction.isDiff, isOwned, offset);
+          const onChange = onRow && ((before: RowBefore): void => onRow(table, wordsText(uuid), before));
+          return table.apply(uuid, row, transaction.isDiff, isOwned, offset, onChange);
         },
       });
     }
+  }
+
+  /** Ends a run of transactions, so that reading the rows takes no long step, and no more memory than their bytes. */
+  *close(): Generator<undefined, void> {
+    for (const table of this.tables.values()) yield* table.close();
   }
 
   /**
@@ -80,6 +82,7 @@ export class DatabaseContent {
    * @throws DbFileError `BAD_TRANSACTION` for a value that does not fit its new type.
    */
   *convert(schemaJson: Json): Generator<undefined, DatabaseContent> {
+    yield* this.close();
     const converted = new DatabaseContent(schemaJson, this.#budget);
     const uuid = new Uint32Array(4);
     for (const [name, target] of converted.tables) {

@@ -1,7 +1,7 @@
 /** Sets and maps with so many elements that they have to be read in several steps. */
 import { type ColumnCodec, type Json, stringifyJson, type Value } from "@ovnha/client/core";
 import { DbFileError } from "../error.ts";
-import { type Atom, ShardedMap } from "./sharded-map.ts";
+import type { Atom, ShardedMap } from "./sharded-map.ts";
 
 /** Elements that one step takes. */
 export const SLICE_ELEMENTS = 4096;
@@ -59,57 +59,14 @@ export function repeated({ column }: ColumnCodec): DbFileError {
 }
 
 /** Keys and values of a slice. In a set, the value is the element. */
-function* pairsOf({ value, elements }: Slice): Generator<readonly [key: never, value: unknown, json: Json]> {
+export function* pairsOf({ value, elements }: Slice): Generator<readonly [key: never, value: unknown, json: Json]> {
   let at = 0;
   if (value instanceof Map) for (const [key, inner] of value) yield [key as never, inner, elements[at++] as Json];
   else for (const element of value as ReadonlySet<unknown>) yield [element as never, element, elements[at++] as Json];
 }
 
-/**
- * Applies the difference in a record to a value of any length (see `ColumnCodec.applyDiff`), and returns JSON. Yields between
- * slices.
- *
- * @throws OvsdbError or DbFileError if a value is not of the column's type, or the result has too many elements.
- */
-export function* diffInSlices(codec: ColumnCodec, old: Json | undefined, diff: Json): Generator<undefined, Json> {
-  const { type } = codec.column;
-  if ((!isLong(old) && !isLong(diff)) || type.max === 1) {
-    // The codec refuses two elements as it refuses a million, with a shorter message.
-    const short = isLong(diff) ? [diff[0], diff[1].slice(0, 2)] : diff;
-    return codec.encode(codec.applyDiff(old === undefined ? codec.defaultValue : codec.decode(old), short));
-  }
-  const kind = type.value === undefined ? "set" : "map";
-  const changes = new ShardedMap<{ readonly value: unknown; readonly json: Json }, Atom>();
-  for (const slice of slicesOf(codec, elementsOf(kind, diff))) {
-    codec.encode(slice.value);
-    for (const [key, value, json] of pairsOf(slice)) changes.set(key, { value, json });
-    yield undefined;
-  }
-  const elements: Json[] = [];
-  const before = old ?? codec.encode(codec.defaultValue);
-  for (const slice of slicesOf(codec, elementsOf(kind, before))) {
-    for (const [key, value, json] of pairsOf(slice)) {
-      const change = changes.get(key);
-      if (change === undefined) elements.push(json);
-      else {
-        changes.delete(key);
-        // What is given unchanged is removed: each element of a set, and a pair of a map.
-        if (change.value !== value) elements.push(change.json);
-      }
-    }
-    yield undefined;
-  }
-  for (const [, { json }] of changes.entries()) elements.push(json);
-  if (elements.length < type.min || elements.length > type.max)
-    throw new DbFileError(
-      "BAD_TRANSACTION",
-      `column ${codec.column.name} has size ${elements.length} after the change, but the schema allows ${type.min} to ${type.max} elements`,
-    );
-  return elements.length === 1 && kind === "set" ? (elements[0] as Json) : [kind, elements];
-}
-
 /** A set of one element is written as that element. */
-function elementsOf(kind: "set" | "map", json: Json): LongJson {
+export function elementsOf(kind: "set" | "map", json: Json): LongJson {
   const isCollection = Array.isArray(json) && json[0] === kind && Array.isArray(json[1]);
   return isCollection ? (json as unknown as LongJson) : [kind, [json]];
 }

@@ -131,6 +131,14 @@ export class RowMap {
     return this.#mark(slot);
   }
 
+  /** Replaces the bytes of a row that exists, and keeps them. That does not count as setting it in this turn. */
+  rewrite(uuid: string, bytes: Uint8Array): void {
+    readUuidText(uuid, this.#key);
+    const slot = this.#find(this.#key);
+    this.#release(slot);
+    this.#store(slot, bytes, true);
+  }
+
   /** Whether the row was set in this turn. */
   isSetNow(uuid: Uint32Array): boolean {
     const slot = this.#find(uuid);

@@ -1,6 +1,7 @@
 /** The rows of one table, as JSON until one is read. */
 import {
   type AnyRow,
+  type ColumnCodec,
   type Json,
   type JsonObject,
   OvsdbError,
@@ -14,11 +15,20 @@ import { Budget } from "../budget.ts";
 import { type DeferredElements, finish, parseInSlices, SLICE_BYTES } from "../scan/slices.ts";
 import { decodeText, isJsonObject, parseRow } from "../scan/text.ts";
 import type { FileBytes } from "./file-bytes.ts";
-import { decodeInSlices, diffInSlices, isLong, rowPieces } from "./long-values.ts";
+import { diffInSlices } from "./elements.ts";
+import { decodeInSlices, isLong, rowPieces } from "./long-values.ts";
+import { type InColumn, OpenRow, type RowPatch, rowBefore } from "./open-row.ts";
 import { RowMap } from "./row-map.ts";
 import { readUuidText, uuidText } from "./uuid-bytes.ts";
 
 const ENCODER = new TextEncoder();
+/** A difference opens a row of this size. A shorter one is parsed and written again for each change. */
+const OPEN_BYTES_MIN = 1_024;
+/** The open rows of one table have at most this much JSON, or there is only one. They need about four times as much memory. */
+const OPEN_BYTES_MAX = 16 << 20;
+
+/** A row before a change: its bytes, or the change itself if the row is open. Undefined if it did not exist. */
+export type RowBefore = Uint8Array | RowPatch | undefined;
 
 export class TableRows {
   readonly schema: TableSchema;
@@ -26,6 +36,9 @@ export class TableRows {
   readonly #rows: RowMap;
   /** The rows that the current transaction has deleted. */
   readonly #deleted = new Set<string>();
+  /** `#rows` gets their bytes when somebody asks for them. */
+  readonly #open = new Map<string, OpenRow>();
+  #openBytes = 0;
 
   constructor(schema: TableSchema, budget: Budget = new Budget(), file?: FileBytes) {
     this.schema = schema;
@@ -43,6 +56,7 @@ export class TableRows {
 
   /** The size of the rows as JSON. */
   get bytes(): number {
+    finish(this.settle());
     return this.#rows.bytes;
   }
 
@@ -57,13 +71,13 @@ export class TableRows {
    * @throws DbFileError `BAD_TRANSACTION`
    */
   get(uuid: string): AnyRow | undefined {
-    const bytes = this.#rows.getText(uuid);
+    const bytes = this.bytesOf(uuid);
     return bytes === undefined ? undefined : this.#decode(uuid, bytes);
   }
 
   /** Decodes a row as {@link get} does. Yields between slices of a long row. */
   *read(uuid: string): Generator<undefined, AnyRow | undefined> {
-    const bytes = this.#rows.getText(uuid);
+    const bytes = this.bytesOf(uuid);
     if (bytes === undefined) return undefined;
     if (bytes.length <= SLICE_BYTES) return this.#decode(uuid, bytes);
     return yield* this.decodeInSlices(uuid, yield* this.parseInSlices(uuid, bytes));
@@ -71,12 +85,13 @@ export class TableRows {
 
   /** Returns the columns of a row as JSON (RFC 7047 §5.1). A column that is missing has its default. */
   json(uuid: string): JsonObject | undefined {
-    const bytes = this.#rows.getText(uuid);
+    const bytes = this.bytesOf(uuid);
     return bytes === undefined ? undefined : this.#parse(uuid, bytes);
   }
 
   /** Returns the JSON of a row as bytes. Do not change them; they are valid until the table changes. */
   bytesOf(uuid: string): Uint8Array | undefined {
+    if (this.#open.size > 0) finish(this.#settleRow(uuid.toLowerCase()));
     return this.#rows.getText(uuid);
   }
 
@@ -87,11 +102,54 @@ export class TableRows {
 
   /** Yields the uuid and the JSON of each row, as {@link bytesOf} returns it. */
   entries(): IterableIterator<readonly [string, Uint8Array]> {
+    finish(this.settle());
     return this.#rows.entries();
   }
 
   *[Symbol.iterator](): Generator<AnyRow> {
-    for (const [uuid, bytes] of this.#rows.entries()) yield this.#decode(uuid, bytes);
+    for (const [uuid, bytes] of this.entries()) yield this.#decode(uuid, bytes);
+  }
+
+  /** Brings the bytes of all open rows up to date. Yields now and then; reading them without it does the same in one step. */
+  *settle(): Generator<undefined, void> {
+    for (const uuid of this.#open.keys()) {
+      yield* this.#settleRow(uuid);
+      yield undefined;
+    }
+  }
+
+  /** Settles the open rows, and frees their memory. */
+  *close(): Generator<undefined, void> {
+    yield* this.settle();
+    this.#open.clear();
+    this.#openBytes = 0;
+  }
+
+  *#settleRow(uuid: string): Generator<undefined, void> {
+    const open = this.#open.get(uuid);
+    if (open?.isAhead !== true) return;
+    this.#rows.rewrite(uuid, yield* bytesInSlices(open.json()));
+    open.isAhead = false;
+  }
+
+  /** Returns the columns of a row as {@link json} does. Yields between slices. */
+  *columnsOf(uuid: string): Generator<undefined, JsonObject | undefined> {
+    return this.#open.get(uuid)?.json() ?? (yield* this.#parsed(uuid, this.#rows.getText(uuid)));
+  }
+
+  /** Returns a row before and after its last change. Of an open row's sets and maps, only the changed elements are included. */
+  *sidesOf(uuid: string, before: RowBefore): Generator<undefined, [JsonObject | undefined, JsonObject | undefined]> {
+    if (isPatch(before)) return [before.before, before.after];
+    return [yield* this.#parsed(uuid, before), yield* this.columnsOf(uuid)];
+  }
+
+  /** Returns all columns of a row before its last change. */
+  *columnsBefore(uuid: string, before: RowBefore): Generator<undefined, JsonObject | undefined> {
+    return isPatch(before) ? rowBefore((yield* this.columnsOf(uuid)) ?? {}, before) : yield* this.#parsed(uuid, before);
+  }
+
+  *#parsed(uuid: string, bytes: Uint8Array | undefined): Generator<undefined, JsonObject | undefined> {
+    return bytes === undefined ? undefined : yield* this.parseInSlices(uuid, bytes);
   }
 
   /** Begins a transaction, which names each row once. */
@@ -112,7 +170,8 @@ export class TableRows {
 
   /**
    * Applies one member of a `<table-txn>` (ovsdb(5)). `row` may be kept if `isOwned`. `offset` is its place in the file.
-   * Returns the number of bytes that were worked on, or the work itself if it needs several steps.
+   * `onChange` gets the row before, unless an error leaves it unchanged. Returns the number of bytes that were worked on, or the
+   * work itself if it needs several steps.
    *
    * @throws DbFileError `BAD_TRANSACTION`, `LIMIT`
    */
@@ -122,8 +181,17 @@ export class TableRows {
     isDiff: boolean,
     isOwned = false,
     offset?: number,
+    onChange?: (before: RowBefore) => void,
   ): Generator<undefined, void> | number {
-    const old = this.#rows.get(uuid);
+    let old = this.#rows.get(uuid);
+    const isOpen = old !== undefined && this.#open.size > 0 && this.#open.has(wordsText(uuid));
+    if (old !== undefined && isDiff && row[0] === OPEN_BRACE && (isOpen || old.length >= OPEN_BYTES_MIN))
+      return this.#changeOpen(wordsText(uuid), old, row, onChange);
+    if (isOpen) {
+      old = this.bytesOf(wordsText(uuid));
+      this.#open.delete(wordsText(uuid));
+    }
+    onChange?.(old);
     if (row.length === 4 && decodeText(row) === "null") {
       const text = wordsText(uuid);
       if (this.#rows.isSetNow(uuid) || this.#deleted.has(text)) throw this.#error(text, TWICE);
@@ -137,6 +205,27 @@ export class TableRows {
     else this.#set(uuid, ENCODER.encode(this.#changed(wordsText(uuid), old, row, isDiff)), false);
     if (this.#rows.isCrowded) return this.#rows.reserve(0);
     return old === undefined ? row.length : old.length + row.length + CHANGE_COST;
+  }
+
+  *#changeOpen(
+    uuid: string,
+    old: Uint8Array,
+    change: Uint8Array,
+    onChange: ((patch: RowPatch) => void) | undefined,
+  ): Generator<undefined, void> {
+    if (!this.#rows.markText(uuid)) throw this.#error(uuid, TWICE);
+    const diff = yield* this.parseInSlices(uuid, change);
+    let open = this.#open.get(uuid);
+    if (open === undefined) {
+      open = new OpenRow(this.schema, yield* this.parseInSlices(uuid, old));
+      if (this.#openBytes + old.length > OPEN_BYTES_MAX) yield* this.close();
+      if (this.#rows.isCrowded) yield* this.#rows.reserve(0);
+      this.#open.set(uuid, open);
+      this.#openBytes += old.length;
+    }
+    const patch = yield* open.change(diff, this.#inColumn(uuid));
+    this.#openBytes += change.length;
+    onChange?.(patch);
   }
 
   #set(uuid: Uint32Array, bytes: Uint8Array, isOwned: boolean, offset?: number): void {
@@ -154,6 +243,7 @@ export class TableRows {
   *replace(uuid: string, columns: JsonObject | undefined): Generator<undefined, void> {
     const words = new Uint32Array(4);
     if (!readUuidText(uuid, words)) throw this.#error(uuid, "has no valid UUID");
+    this.#open.delete(uuid);
     if (columns === undefined) this.#rows.delete(words);
     else yield* this.put(words, columns);
   }
@@ -176,21 +266,28 @@ export class TableRows {
     if (!isJsonObject(change)) throw this.#error(uuid, "is neither an object nor null");
     if (!isDiff) return change;
     const values: Record<string, Json> = {};
-    for (const [name, diff] of Object.entries(change)) {
-      const codec = this.codec.codec(name);
-      if (codec === undefined) throw this.#error(uuid, `has no column ${JSON.stringify(name)}`);
-      try {
-        const before = old[name];
-        if (isLong(before) || isLong(diff)) values[name] = yield* diffInSlices(codec, before, diff);
-        else
-          values[name] = codec.encode(
-            codec.applyDiff(before === undefined ? codec.defaultValue : codec.decode(before), diff),
-          );
-      } catch (cause) {
-        throw this.#wrapped(uuid, cause, `column ${name}: `);
-      }
-    }
+    const inColumn = this.#inColumn(uuid);
+    for (const [name, diff] of Object.entries(change))
+      values[name] = yield* inColumn(name, (codec) => diffInSlices(codec, old[name], diff));
     return values;
+  }
+
+  #inColumn(uuid: string): InColumn {
+    return (name, work) => this.#workOn(uuid, name, work);
+  }
+
+  *#workOn<Result>(
+    uuid: string,
+    name: string,
+    work: (codec: ColumnCodec) => Generator<undefined, Result>,
+  ): Generator<undefined, Result> {
+    const codec = this.codec.codec(name);
+    if (codec === undefined) throw this.#error(uuid, `has no column ${JSON.stringify(name)}`);
+    try {
+      return yield* work(codec);
+    } catch (cause) {
+      throw this.#wrapped(uuid, cause, `column ${name}: `);
+    }
   }
 
   /** Parses the JSON of a row of any length. Yields between slices. */
@@ -259,6 +356,10 @@ const OPEN_BRACE = 0x7b;
 const CHANGE_COST = 512;
 /** ovsdb-server never writes two members with the same name. */
 const TWICE = "appears twice in one transaction, which ovsdb-server never writes";
+
+function isPatch(before: RowBefore): before is RowPatch {
+  return before !== undefined && !(before instanceof Uint8Array);
+}
 
 export function wordsText(uuid: Uint32Array): string {
   return uuidText(uuid[0] as number, uuid[1] as number, uuid[2] as number, uuid[3] as number);
