@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { numbersOf } from "./support/large-site.ts";
 import { makeNorthbound } from "./support/northbound.ts";
-import { compareRecoveries, type Goal, ratioOf, timerMsOf } from "./support/recoveries.ts";
+import { compareRecoveries, ratioOf, secondsMore, timerMsOf } from "./support/recoveries.ts";
 import type { Row } from "./support/table.ts";
 
 const SIZES = numbersOf("MEGABYTES", [9, 89, 354]);
@@ -14,7 +14,6 @@ const SIZES = numbersOf("MEGABYTES", [9, 89, 354]);
 const WRITTEN = 0.95;
 /** From this size on, the goal is a ratio. */
 const LARGE_MB = 89;
-const SMALL_GOAL: Goal = { bar: "≤ 3 s more", holds: (ours, theirs) => ours <= theirs + 3_000 };
 
 export async function run(): Promise<Row[]> {
   const rows: Row[] = [];
@@ -27,7 +26,7 @@ async function compareAt(megabytes: number): Promise<Row[]> {
   try {
     const nb = join(folder, "northbound.db");
     await makeNorthbound(nb, megabytes / WRITTEN);
-    return await compareRecoveries({ nb }, timerMsOf(megabytes), megabytes >= LARGE_MB ? ratioOf(0.8) : SMALL_GOAL);
+    return await compareRecoveries({ nb }, timerMsOf(megabytes), megabytes >= LARGE_MB ? ratioOf(0.8) : secondsMore(1));
   } finally {
     removeFolder(folder);
   }

@@ -186,7 +186,7 @@ export function serverStartMs(lab: Lab): number {
   return start.atMs;
 }
 
-const PEAK_MB_MAX = 300;
+const PEAK_MB_MAX = 250;
 
 export function memoryRow(command: string, size: string, runs: readonly Ended[]): Row {
   const peakMB = median(runs.map((one) => one.peakMB));

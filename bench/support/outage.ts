@@ -6,7 +6,7 @@ import { rawCall, runCommand, serverRow, waitFor } from "@ovnha/testkit";
 import { connected, type Lab, LIMIT_MS, leaderOf, startNorthd, tidy, wipe } from "./large-site.ts";
 
 /** The transactions that clients commit before each outage, so that the survivor has a log. */
-const WRITES = 200;
+export type Churn = { readonly writes: number; readonly change?: (group: string, number: number) => object[] };
 /** The table to which they add rows, and the column that names their group. */
 const WRITTEN = { nb: ["Logical_Switch_Port", "type"], sb: ["Logical_Flow", "actions"] } as const;
 
@@ -21,15 +21,15 @@ export type Outage = {
 };
 
 /** Commits transactions, and then kills two members, among them the leaders, and wipes their disks. The third keeps running. */
-export async function loseTwoDisks(lab: Lab): Promise<Outage> {
+export async function loseTwoDisks(lab: Lab, churn: Churn = { writes: 200 }): Promise<Outage> {
   tidy(lab);
   const { members } = lab.site;
   const keys = databasesOf(lab.site);
   const [written = "nb"] = keys;
   const group = randomUUID();
   const writer = await leaderOf(lab, written);
-  const change = written === "nb" ? portChange : flowChange;
-  for (let number = 0; number < WRITES; number++) await transact(writer, written, ...change(group, number));
+  const { writes, change = written === "nb" ? portChange : flowChange } = churn;
+  for (let number = 0; number < writes; number++) await transact(writer, written, ...change(group, number));
   const nbCfg = writer.northd === undefined ? undefined : await settleNorthd(lab, writer);
   const leaders = await Promise.all(keys.map((key) => leaderOf(lab, key)));
   const survivor = members.find((member) => !leaders.includes(member)) as SiteMember;

@@ -12,7 +12,7 @@ import {
   serverStartMs,
   startLargeSite,
 } from "./large-site.ts";
-import { checkNoRowLost, loseTwoDisks, startEachNorthd, type Times, untilBack } from "./outage.ts";
+import { checkNoRowLost, type Churn, loseTwoDisks, startEachNorthd, type Times, untilBack } from "./outage.ts";
 import { roundsRow } from "./rounds.ts";
 import { median, type Row, verdict } from "./table.ts";
 
@@ -33,12 +33,21 @@ export function ratioOf(most: number): Goal {
   return { bar: `≤ ${most.toFixed(2)}`, holds: (ours, theirs) => ours <= most * theirs };
 }
 
+export function secondsMore(most: number): Goal {
+  return { bar: `≤ ${most} s more`, holds: (ours, theirs) => ours <= theirs + 1_000 * most };
+}
+
 /** A server does nothing else while it reads or writes a snapshot, and the joins of the script must not depose its leader. */
 export function timerMsOf(megabytes: number): number {
   return 1_000 * Math.ceil(megabytes / 6);
 }
 
-export async function compareRecoveries(contents: Contents, timerMs: number, goal: Goal): Promise<Row[]> {
+export async function compareRecoveries(
+  contents: Contents,
+  timerMs: number,
+  goal: Goal,
+  churn?: Churn,
+): Promise<Row[]> {
   const ours: (Ended & Times & { readonly preparationMs: number })[] = [];
   const theirs: Times[] = [];
   await using lab = await startLargeSite(contents, timerMs);
@@ -53,13 +62,13 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
   const text = ({ allMs, translatedMs }: Times): string =>
     `${seconds(allMs)}${northd === undefined ? "" : `, translated after ${seconds(translatedMs)}`}`;
   for (let round = 1; round <= ROUNDS; round++) {
-    const first = await loseTwoDisks(lab);
+    const first = await loseTwoDisks(lab, churn);
     const beginMs = Date.now();
     const { result, ...mine } = await untilBack(lab, first, () => runOvnha(lab, ["recover"]));
     await checkNoRowLost(lab, first);
     const preparationMs = serverStartMs(lab) - beginMs;
     ours.push({ ...result, ...mine, preparationMs });
-    const second = await loseTwoDisks(lab);
+    const second = await loseTwoDisks(lab, churn);
     const byHand = await untilBack(lab, second, () => runByHand(lab, second.survivor, timerMs));
     await checkNoRowLost(lab, second);
     theirs.push(byHand);

@@ -1,4 +1,5 @@
 /** `ovnha file history`: every change of one row that a database file holds. */
+import type { Value } from "@ovnha/client/core";
 import { history, type RowChange } from "@ovnha/dbfile";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -13,6 +14,11 @@ import { dateText, listText, plainValue, UUID } from "./text.ts";
 
 /** No person reads more changes of one row. The newest ones are kept. */
 const CHANGES_MAX = 100_000;
+
+/** A change of a larger set or map is printed as its difference. */
+const WHOLE_ELEMENTS_MAX = 20;
+
+type Collection = Extract<Value, object>;
 
 const HELP = `
 Changes from before the file's last compaction appear as one snapshot.
@@ -32,29 +38,37 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         // A uuid can also be a name, as for the ports of Neutron.
         const found = await chooseRow(terminal, file, { table, row }, options);
         const uuid = found?.uuid ?? (UUID.test(row) ? row : undefined);
-        const { changes, leftOut } = await newest(uuid === undefined ? [] : history(file, { table, uuid }, options));
+        const all = uuid === undefined ? [] : history(file, { table, uuid }, options);
+        // The values of a large row need much memory, so each change is reduced to its text at once.
+        const { changes, leftOut } = await newest(all, (change) => ({
+          kind: change.kind,
+          shown: json === true ? toJson(change) : changeText(change),
+        }));
         end(changes.length > 0 ? EXIT.good : EXIT.warning);
         if (json === true)
           return printJson(terminal, {
             path,
             table,
             uuid: uuid ?? "",
-            changes: changes.map(toJson),
+            changes: changes.map(({ shown }) => shown),
             leftOut,
             beginsMs,
           });
         if (changes.length === 0) print(terminal, missingText(open, table, row));
         if (leftOut > 0) print(terminal, `${count(leftOut, "older change")} not shown.\n`);
         if (changes[0]?.kind === "snapshot") print(terminal, `The log begins at ${dateText(beginsMs)}.\n`);
-        await printEach(terminal, changes, (change) => wrap(terminal, changeText(change)));
+        await printEach(terminal, changes, ({ shown }) => wrap(terminal, String(shown)));
       }),
     );
 }
 
-async function newest(all: AsyncIterable<RowChange> | []): Promise<{ changes: RowChange[]; leftOut: number }> {
-  const ring: RowChange[] = [];
+async function newest<Kept>(
+  all: AsyncIterable<RowChange> | Iterable<RowChange>,
+  reduce: (change: RowChange) => Kept,
+): Promise<{ changes: Kept[]; leftOut: number }> {
+  const ring: Kept[] = [];
   let total = 0;
-  for await (const change of all) ring[total++ % CHANGES_MAX] = change;
+  for await (const change of all) ring[total++ % CHANGES_MAX] = reduce(change);
   const oldest = total % CHANGES_MAX;
   return { changes: [...ring.slice(oldest), ...ring.slice(0, oldest)], leftOut: total - ring.length };
 }
@@ -72,8 +86,26 @@ function changeText({ kind, index, dateMs, comment, isCommitted, columns }: RowC
   const head = `${dateText(dateMs)}  ${kind}  entry ${index}${note}${comment === undefined ? "" : `  ${visibleLine(comment)}`}\n`;
   const isNew = kind === "insert" || kind === "snapshot";
   const lines = Object.entries(columns).map(([name, { before, after }]) => {
+    const difference = kind === "modify" ? differenceText(before, after) : undefined;
+    if (difference !== undefined) return `    ${name}: ${difference}\n`;
     const values = isNew ? [after] : kind === "delete" ? [before] : [before, after];
     return `    ${name}: ${values.map((value) => listText(value)).join(" → ")}\n`;
   });
   return head + lines.join("");
+}
+
+/** Returns what a large set or map has lost and gained. Undefined for any other value, which is printed whole. */
+function differenceText(before: Value, after: Value): string | undefined {
+  if (typeof before !== "object" || typeof after !== "object") return undefined;
+  if (Math.max(before.size, after.size) <= WHOLE_ELEMENTS_MAX) return undefined;
+  const parts = Object.entries({ removed: onlyIn(before, after), added: onlyIn(after, before) })
+    .filter(([, elements]) => elements.size > 0)
+    .map(([what, elements]) => `${what} ${listText(elements)}`);
+  return `${parts.join(", ")} (now ${after.size})`;
+}
+
+function onlyIn(value: Collection, other: Collection): Collection {
+  if (value instanceof Set) return value.difference(other);
+  const [pairs, others] = [value, other] as [ReadonlyMap<never, never>, ReadonlyMap<never, never>];
+  return new Map(pairs.entries().filter(([key, inner]) => others.get(key) !== inner));
 }

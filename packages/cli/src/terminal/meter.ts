@@ -10,6 +10,9 @@ export type Advance = {
   readonly host?: string | undefined;
   readonly doneBytes: number;
   readonly totalBytes?: number | undefined;
+  /** In a replay: the present entry of the log, and how many it has. */
+  readonly entry?: number | undefined;
+  readonly entries?: number | undefined;
 };
 
 /** `show` names the present work until `clear`, and a terminal shows that at once. */
@@ -161,17 +164,23 @@ type Figures = { readonly file?: string; readonly numbers: string };
 function figuresOf(passes: readonly Pass[], elapsedMs: number): Figures {
   const soFar = `${seconds(elapsedMs)} so far`;
   const rest = ({ last }: Pass): number => (last.totalBytes ?? last.doneBytes) - last.doneBytes;
-  const [pass] = passes.toSorted(
+  // A replay also reads rows from all over its file, and those reads show nothing about the time left.
+  const replays = passes.filter(({ last }) => last.entries !== undefined);
+  const [pass] = (replays.length > 0 ? replays : passes).toSorted(
     (first, second) => rest(second) - rest(first) || second.last.doneBytes - first.last.doneBytes,
   );
   if (pass === undefined) return { numbers: soFar };
-  const { work, path, doneBytes, totalBytes } = pass.last;
+  const { work, path, doneBytes, totalBytes, entry, entries } = pass.last;
   const name = shortened(visibleLine(path.slice(path.lastIndexOf("/") + 1)), NAME_MAX);
   const file = `${work} ${name}${pass.number > 1 ? `, pass ${pass.number}` : ""}`;
   if (totalBytes === undefined) return { file, numbers: `${size(doneBytes)}, ${soFar}` };
   const [tookMs, bytes] = [pass.lastMs - pass.startMs, doneBytes - pass.startBytes];
   const time = tookMs < RATE_MS || bytes <= 0 ? soFar : `${seconds((rest(pass) * tookMs) / bytes)} left`;
-  return { file, numbers: `${size(doneBytes)} of ${size(totalBytes)}, ${time}` };
+  const place =
+    entry === undefined || entries === undefined
+      ? `${size(doneBytes)} of ${size(totalBytes)}`
+      : `entry ${entry.toLocaleString("en")} of ${entries.toLocaleString("en")}`;
+  return { file, numbers: `${place}, ${time}` };
 }
 
 function seconds(ms: number): string {

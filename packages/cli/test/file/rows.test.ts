@@ -207,3 +207,15 @@ test("types reads the schema of a database file, also of a packed one", async ()
   for (const path of [late, join(folder, "late.db.gz")])
     expect(parsed((await run("types", path, "--json")).out)["schema"]).toEqual(formatSchema(Northbound.parsed));
 });
+
+test("file history prints only the difference of a large set or map", async () => {
+  const names = Array.from({ length: 30 }, (_, number) => `n${number}`);
+  const change = (columns: object) => ({ Address_Set: { [id("a5")]: columns }, _is_diff: true });
+  const path = put("large.db", [
+    change({ name: "all", addresses: ["set", names], external_ids: ["map", names.map((name) => [name, "old"])] }),
+    change({ addresses: ["set", ["n1", "extra"]], external_ids: ["map", [["n2", "new"]]] }),
+  ]);
+  const { out } = await run("file", "history", path, "Address_Set", "all");
+  expect(out).toContain("addresses: removed [n1], added [extra] (now 30)\n");
+  expect(out).toContain("external_ids: removed {n2=old}, added {n2=new} (now 30)\n");
+});

@@ -32,6 +32,16 @@ function meterOn(kind: "terminal" | "pipe", columns = 200) {
 }
 
 describe("on a terminal", () => {
+  it("a replay shows its entries, and not the rows that it reads from elsewhere in the file", () => {
+    const { meter, seen, pass } = meterOn("terminal");
+    meter.setWork("verifying");
+    pass(3, (second) => {
+      meter.advance(read(1));
+      meter.advance(read(100 + 40 * second, { work: "replay", entry: 400 * second, entries: 3_000 }));
+    });
+    expect(seen.line).toMatch(/^verifying: replay sb.db: entry 1,[12]00 of 3,000, 5 s left$/);
+  });
+
   it("short work shows nothing, and longer work the time so far", () => {
     const { meter, seen, pass } = meterOn("terminal");
     meter.setWork("asking the members");

@@ -72,6 +72,8 @@ export type FileFacts = {
   readonly lastTerm?: number;
   readonly lastIndex?: number;
   readonly commitIndex?: number;
+  /** The number of log entries since its last compaction. */
+  readonly logEntries?: number;
   /** The time of the last transaction, in ms since 1970. */
   readonly lastWriteMs?: number;
   /** The newest list of members in the file: whole server ids and their addresses. */

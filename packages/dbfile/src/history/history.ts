@@ -10,7 +10,8 @@ import { sameValue } from "../rows/long-values.ts";
 import { scanRows } from "../rows/row-scanner.ts";
 import { TableRows } from "../rows/table-rows.ts";
 import { readUuidText } from "../rows/uuid-bytes.ts";
-import { parseBytes } from "../scan/text.ts";
+import { SLICE_BYTES } from "../scan/slices.ts";
+import { isJsonObject, parseBytes } from "../scan/text.ts";
 import type { Survey } from "../survey/survey.ts";
 
 export type RowPlace = { readonly table: string; readonly uuid: string };
@@ -71,7 +72,9 @@ class RowFollower {
   #table: TableRows | undefined;
   #tables: readonly string[] = [];
   #wasThere = false;
-  #row: JsonObject | undefined;
+  #row: AnyRow | undefined;
+  /** The same row as JSON. Undefined after a difference was applied to `#row` alone. */
+  #json: JsonObject | undefined;
 
   constructor(place: RowPlace) {
     this.#place = { ...place, uuid: place.uuid.toLowerCase() };
@@ -85,7 +88,7 @@ class RowFollower {
       const change = yield* this.#find(step, reader);
       if (change === undefined || this.#table === undefined) return;
       const before = this.#row;
-      this.#row = yield* this.#apply(before, change, step);
+      yield* this.#apply(change, step);
       const kind = this.#row === undefined ? "delete" : before === undefined ? "insert" : "modify";
       yield yield* this.#report(kind, step, before, this.#table);
     }
@@ -100,10 +103,11 @@ class RowFollower {
     const isBare = !isFirst && step.transaction === undefined;
     if (isBare) {
       const isKept = before !== undefined && source !== undefined && table !== undefined;
-      this.#row = isKept ? convertRow(this.#place.uuid, before, source, table) : undefined;
+      yield* this.#set(isKept ? convertRow(this.#place.uuid, this.#jsonIn(source), source, table) : undefined);
     } else {
       const found = yield* this.#find(step, reader);
-      this.#row = found === undefined || table === undefined ? undefined : yield* this.#apply(undefined, found, step);
+      yield* this.#set(undefined);
+      if (found !== undefined && table !== undefined) yield* this.#apply(found, step);
     }
     if (isFirst) {
       if (this.#row !== undefined && table !== undefined)
@@ -144,27 +148,42 @@ class RowFollower {
     return found;
   }
 
-  *#apply(before: JsonObject | undefined, bytes: Uint8Array, step: Step): Generator<undefined, JsonObject | undefined> {
-    const table = this.#table as TableRows;
-    const { uuid } = this.#place;
+  *#apply(bytes: Uint8Array, step: Step): Generator<undefined, void> {
+    const [table, before, { uuid }] = [this.#table as TableRows, this.#row, this.#place];
     const change: Json = yield* table.parseInSlices(uuid, bytes);
-    if (change === null) return undefined;
+    if (change === null) return yield* this.#set(undefined);
     const isDiff = before !== undefined && step.transaction?.isDiff === true;
-    return { ...before, ...(yield* table.newValues(uuid, before ?? {}, change, isDiff)) };
+    if (isDiff && isJsonObject(change) && bytes.length <= SLICE_BYTES) {
+      [this.#row, this.#json] = [table.modified(uuid, before, change), undefined];
+      return;
+    }
+    const old = this.#jsonIn(table);
+    yield* this.#set({ ...old, ...(yield* table.newValues(uuid, old, change, isDiff)) });
+  }
+
+  *#set(json: JsonObject | undefined): Generator<undefined, void> {
+    this.#json = json;
+    this.#row =
+      json === undefined ? undefined : yield* (this.#table as TableRows).decodeInSlices(this.#place.uuid, json);
+  }
+
+  /** Returns the row as JSON. It is empty if there is no row. */
+  #jsonIn({ codec }: TableRows): JsonObject {
+    const row = this.#row;
+    if (row === undefined || this.#json !== undefined) return this.#json ?? {};
+    const changed = codec.columns.filter((name) => row[name] !== codec.codec(name)?.defaultValue);
+    return Object.fromEntries(changed.map((name) => [name, codec.codec(name)?.encode(row[name]) ?? null]));
   }
 
   *#report(
     kind: RowChange["kind"],
     step: Step,
-    before: JsonObject | undefined,
+    before: AnyRow | undefined,
     table: TableRows,
     source: TableRows = table,
   ): Generator<undefined, RowChange> {
     const { place, index, term, eid, transaction, isCommitted } = step;
-    const { uuid } = this.#place;
-    const old = before === undefined ? undefined : yield* source.decodeInSlices(uuid, before);
-    const row = this.#row === undefined ? undefined : yield* table.decodeInSlices(uuid, this.#row);
-    const columns = yield* changedColumns(table, source, old, row);
+    const columns = yield* changedColumns(table, source, before, this.#row);
     const { dateMs, comment } = transaction ?? {};
     return { kind, place, index, term, eid, dateMs, comment, isCommitted, columns };
   }

@@ -65,6 +65,8 @@ export type Replayed = {
 };
 
 const SKIPPED_MAX = 100;
+/** Progress is reported after this many entries. */
+const REPORTED_ENTRIES = 100;
 
 /** One change of the content, with its place in the file and in the log. */
 export type Step = {
@@ -100,12 +102,18 @@ export function* steps(
   const reader = reread(survey);
   yield { step: firstStep(survey), reader };
   if (survey.format === "clustered") survey.truncations.rewind();
+  const entries = survey.format === "clustered" ? survey.logEnd - survey.logStart : survey.transactions;
+  const before = survey.format === "clustered" ? survey.logStart - 1 : 0;
   for (;;) {
     const walked = reader.near() ?? (yield* reader.next());
     if (walked.type !== "record") return;
     const record = decodeOutlined(survey.format === "standalone" ? "JSON" : "CLUSTER", walked, reader.window);
     const step = stepOf(survey, record, withOverwritten);
-    if (step !== undefined) yield { step, reader };
+    if (step === undefined) continue;
+    const entry = step.index - before;
+    if (entries >= REPORTED_ENTRIES && (entry % REPORTED_ENTRIES === 0 || entry === entries))
+      reader.window.source.reachEntry?.(entry, entries, step.place.offset);
+    yield { step, reader };
   }
 }
 

@@ -75,6 +75,7 @@ export function elementsOf(kind: "set" | "map", json: Json): LongJson {
 export function* sameValue(codec: ColumnCodec, a: Value, b: Value): Generator<undefined, boolean> {
   const kindOf = (value: Value): string =>
     value instanceof Set ? "set" : value instanceof Map ? "map" : value === undefined ? "none" : "atom";
+  if (a === b) return true;
   if (kindOf(a) !== kindOf(b)) return false;
   const isShort = !(a instanceof Set || a instanceof Map) || a.size <= SLICE_ELEMENTS;
   if (isShort || a.size !== (b as ReadonlySet<unknown>).size) return codec.equal(a, b);

@@ -29,6 +29,7 @@ const OPEN_BYTES_MAX = 16 << 20;
 
 /** A row before a change: its bytes, or the change itself if the row is open. Undefined if it did not exist. */
 export type RowBefore = Uint8Array | RowPatch | undefined;
+type OnChange = (before: RowBefore) => void;
 
 export class TableRows {
   readonly schema: TableSchema;
@@ -181,16 +182,15 @@ export class TableRows {
     isDiff: boolean,
     isOwned = false,
     offset?: number,
-    onChange?: (before: RowBefore) => void,
+    onChange?: OnChange,
   ): Generator<undefined, void> | number {
-    let old = this.#rows.get(uuid);
-    const isOpen = old !== undefined && this.#open.size > 0 && this.#open.has(wordsText(uuid));
-    if (old !== undefined && isDiff && row[0] === OPEN_BRACE && (isOpen || old.length >= OPEN_BYTES_MIN))
-      return this.#changeOpen(wordsText(uuid), old, row, onChange);
-    if (isOpen) {
-      old = this.bytesOf(wordsText(uuid));
-      this.#open.delete(wordsText(uuid));
-    }
+    const open = this.#open.size === 0 ? undefined : this.#open.get(wordsText(uuid));
+    const isDifference = isDiff && row[0] === OPEN_BRACE;
+    if (open !== undefined && isDifference) return this.#changeOpen(wordsText(uuid), open, row, onChange);
+    const old = open === undefined ? this.#rows.get(uuid) : this.bytesOf(wordsText(uuid));
+    if (open !== undefined) this.#open.delete(wordsText(uuid));
+    if (old !== undefined && isDifference && old.length >= OPEN_BYTES_MIN)
+      return this.#openAndChange(wordsText(uuid), old, row, onChange);
     onChange?.(old);
     if (row.length === 4 && decodeText(row) === "null") {
       const text = wordsText(uuid);
@@ -207,23 +207,18 @@ export class TableRows {
     return old === undefined ? row.length : old.length + row.length + CHANGE_COST;
   }
 
-  *#changeOpen(
-    uuid: string,
-    old: Uint8Array,
-    change: Uint8Array,
-    onChange: ((patch: RowPatch) => void) | undefined,
-  ): Generator<undefined, void> {
+  *#openAndChange(uuid: string, old: Uint8Array, change: Uint8Array, onChange?: OnChange): Generator<undefined, void> {
+    const open = new OpenRow(this.schema, yield* this.parseInSlices(uuid, old));
+    if (this.#openBytes + old.length > OPEN_BYTES_MAX) yield* this.close();
+    if (this.#rows.isCrowded) yield* this.#rows.reserve(0);
+    this.#open.set(uuid, open);
+    this.#openBytes += old.length;
+    yield* this.#changeOpen(uuid, open, change, onChange);
+  }
+
+  *#changeOpen(uuid: string, open: OpenRow, change: Uint8Array, onChange?: OnChange): Generator<undefined, void> {
     if (!this.#rows.markText(uuid)) throw this.#error(uuid, TWICE);
-    const diff = yield* this.parseInSlices(uuid, change);
-    let open = this.#open.get(uuid);
-    if (open === undefined) {
-      open = new OpenRow(this.schema, yield* this.parseInSlices(uuid, old));
-      if (this.#openBytes + old.length > OPEN_BYTES_MAX) yield* this.close();
-      if (this.#rows.isCrowded) yield* this.#rows.reserve(0);
-      this.#open.set(uuid, open);
-      this.#openBytes += old.length;
-    }
-    const patch = yield* open.change(diff, this.#inColumn(uuid));
+    const patch = yield* open.change(yield* this.parseInSlices(uuid, change), this.#inColumn(uuid));
     this.#openBytes += change.length;
     onChange?.(patch);
   }
@@ -328,10 +323,19 @@ export class TableRows {
 
   /** Decodes the JSON of a row. @throws DbFileError `BAD_TRANSACTION` for an unknown column, or a value of another type. */
   decode(uuid: string, json: JsonObject): AnyRow {
+    return this.#withColumns(uuid, json, () => this.codec.decodeFull(uuid, json));
+  }
+
+  /** Applies a difference to a decoded row, as a client does. @throws DbFileError as {@link decode} does. */
+  modified(uuid: string, row: AnyRow, diff: JsonObject): AnyRow {
+    return this.#withColumns(uuid, diff, () => this.codec.applyModify(row, diff));
+  }
+
+  #withColumns(uuid: string, json: JsonObject, decode: () => AnyRow): AnyRow {
     for (const name in json)
       if (!this.schema.columns.has(name)) throw this.#error(uuid, `has no column ${JSON.stringify(name)}`);
     try {
-      return this.codec.decodeFull(uuid, json);
+      return decode();
     } catch (cause) {
       throw this.#wrapped(uuid, cause);
     }

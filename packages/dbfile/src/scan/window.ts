@@ -7,6 +7,8 @@ export interface Readable {
   readonly sizeBytes: number;
   /** Up to `into.length` bytes from `offset`; fewer only at the end. */
   readAt(offset: number, into: Uint8Array): number;
+  /** Reports that a walk over the log has reached one of its entries, counted from 1. */
+  reachEntry?(entry: number, entries: number, offset: number): void;
 }
 
 /** Bytes `[start, end)`, from the start of the file. */

@@ -14,6 +14,7 @@ import {
   type Inspection,
   inspect,
   joinCluster,
+  readRecords,
   replay,
 } from "@ovnha/dbfile";
 import { type DatabaseSchema, formatSchema, type Json, parseJsonExact, parseSchema } from "@ovnha/client/core";
@@ -73,7 +74,7 @@ export function nativeTool(): OvsdbTool {
 
     compact: ({ target, source }, call) =>
       translated(source, async () => {
-        await standalone(source, call);
+        if (!(await beginsWithSchema(source, call))) await standalone(source, call);
         await compact({ target, source, signal: call?.signal });
       }),
 
@@ -178,6 +179,12 @@ function refuseDamage(path: string, { damage }: Inspection, remedy: string): voi
 
 function about(file: string, call: CallOptions | undefined): Promise<Inspection> {
   return translated(file, () => inspect(file, { signal: call?.signal, unpack: false }));
+}
+
+/** Only a standalone file does, so this spares a pass over the whole file. */
+async function beginsWithSchema(file: string, call: CallOptions | undefined): Promise<boolean> {
+  for await (const { type } of readRecords(file, { signal: call?.signal })) return type === "schema";
+  return false;
 }
 
 async function standalone(

@@ -15,7 +15,7 @@ export function contentFacts(found: Inspection): ContentFacts {
   if (found.format === "joining") return { ...identity, hasJoined: false };
   const { electionTimerMs, term, lastTerm, commitIndex, members: servers, left: hasLeft } = found;
   const lastIndex = found.logEnd - 1;
-  const log = { term, lastTerm, lastIndex, commitIndex };
+  const log = { term, lastTerm, lastIndex, commitIndex, logEntries: found.logEnd - found.logStart };
   const written = found.lastWriteMs === undefined ? {} : { lastWriteMs: found.lastWriteMs };
   return { ...identity, ...log, ...written, electionTimerMs, servers, hasLeft, hasJoined: true };
 }

@@ -9,13 +9,15 @@ import { DbFileError } from "../../error.ts";
 import { judge } from "../../check/edge/check-cluster.ts";
 import { checkOptions } from "../../safety.ts";
 import { rowsOf } from "./content-of.ts";
-import { type Created, createStandalone, snapshotText } from "./create.ts";
+import { type Created, snapshotText } from "./create.ts";
+import { writeRows } from "./flatten.ts";
 import { paced, runPaced } from "../../file/edge/pace.ts";
 import { openDbFile } from "../../file/edge/db-file.ts";
 import { EntryReader } from "../../check/edge/entry-reader.ts";
 import { examineFile } from "../../check/edge/examine.ts";
 import { placeNew, refuseLocked, refuseTaken } from "../../file/edge/place.ts";
 import { RecordWriter } from "../../record/edge/record-writer.ts";
+import { FileRows } from "../../replay/file-rows.ts";
 import { replay } from "../../replay/edge/replay.ts";
 
 export type CompactOptions = {
@@ -55,7 +57,7 @@ export async function compact(options: CompactOptions): Promise<Created> {
     });
   }
   const { content } = await replay(file, { signal });
-  return createStandalone({ path: target, schema: content.schema, rows: rowsOf(content), comment, signal });
+  return writeRows(new FileRows(content), target, { comment, signal });
 }
 
 async function magicOf(path: string): Promise<string> {

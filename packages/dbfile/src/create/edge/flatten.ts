@@ -16,7 +16,8 @@ import type { RowsOptions } from "../../replay/replay-in-place.ts";
 import { wordsText } from "../../rows/table-rows.ts";
 import { parseInSlices } from "../../scan/slices.ts";
 import { refuseLostSnapshot } from "../../survey/lost-snapshot.ts";
-import { createStandalone } from "./create.ts";
+import type { LeftOut } from "../../content/content-rules.ts";
+import { type Created, createStandalone } from "./create.ts";
 import { whileSyncing } from "./while-syncing.ts";
 
 export type FlattenOptions = Omit<RowsOptions, "includeUncommitted"> &
@@ -31,6 +32,9 @@ export type FlattenOptions = Omit<RowsOptions, "includeUncommitted"> &
 
 export type Flattened = Omit<CountedRows, "bytes"> & { readonly schemaVersion: string | undefined };
 
+type WriteOptions = Pick<FlattenOptions, "comment" | "signal">;
+
+const NOTHING_LEFT_OUT: LeftOut = { rows: 0, weakReferences: 0, examples: [] };
 /** Rows are gathered into pieces of this size. */
 const PIECE_BYTES = 1 << 20;
 
@@ -42,43 +46,47 @@ const PIECE_BYTES = 1 << 20;
  * @throws DbFileError as `replay` and `createStandalone` do. After an error there is no file.
  */
 export async function flatten(source: DbFileOrPath, path: string, options: FlattenOptions = {}): Promise<Flattened> {
-  const { comment, signal, accept, includeUncommitted = true } = options;
+  const { signal, accept, includeUncommitted = true } = options;
   await refuseTaken(path);
   const write = (file: DbFile): Promise<Flattened> =>
     withRows(file, { ...options, includeUncommitted }, async ({ rows, index, dateMs, skipped, stoppedBy }) => {
       accept?.({ index, stoppedBy });
       refuseLostSnapshot(file.path, await file.survey({ signal }));
       const { schema } = rows;
-      const counts =
-        (await copyRows(rows, path, options)) ??
-        (await createStandalone({ path, schema, rows: parsedRows(rows, signal), comment, signal })).rows;
-      const filled = [...counts].filter(([, size]) => size > 0);
-      return { rows: Object.fromEntries(filled), schemaVersion: schema.version, index, dateMs, skipped, stoppedBy };
+      const { rows: counts } = await writeRows(rows, path, options);
+      return { rows: Object.fromEntries(counts), schemaVersion: schema.version, index, dateMs, skipped, stoppedBy };
     });
   return await withDbFile(source, write, { signal });
 }
 
-/** Copies the bytes of the rows. Returns their numbers, or undefined, and no file, if they cannot be proved sound quickly. */
-async function copyRows(
-  rows: FileRows,
-  path: string,
-  { comment, signal }: FlattenOptions,
-): Promise<ReadonlyMap<string, number> | undefined> {
+/** Writes checked rows as a standalone file with one transaction. @throws DbFileError as `createStandalone` does. */
+export async function writeRows(rows: FileRows, path: string, options: WriteOptions): Promise<Created> {
+  const { comment, signal } = options;
+  const copied = await copyRows(rows, path, options);
+  return copied ?? createStandalone({ path, schema: rows.schema, rows: parsedRows(rows, signal), comment, signal });
+}
+
+/** Copies the bytes of the rows. Returns undefined, and leaves no file, if they cannot be proved sound quickly. */
+async function copyRows(rows: FileRows, path: string, { comment, signal }: WriteOptions): Promise<Created | undefined> {
   const unproved = new DbFileError("BAD_TRANSACTION", "the rows need the full check");
   let counts: ReadonlyMap<string, number> | undefined;
+  let sizeBytes = 0;
   const write = async (handle: FileHandle): Promise<void> => {
     const writer = new RecordWriter(handle, "JSON");
     await writer.write(stringifyJson(rows.schemaJson));
     await writer.write(transactionBytes(rows, transactionEnd({ comment, dateMs: Date.now() }), signal));
+    sizeBytes = writer.sizeBytes;
     // The handle stays with its owner, so this file is not closed.
-    const written = new DbFile(readableOf(handle.fd, { path, sizeBytes: writer.sizeBytes, modifiedMs: 0 }));
+    const written = new DbFile(readableOf(handle.fd, { path, sizeBytes, modifiedMs: 0 }));
     counts = (await whileSyncing([{ path, handle }], () => quickCheck(written, { signal })))?.rows;
     if (counts === undefined) throw unproved;
   };
-  await placeNew(path, write).catch((error: unknown) => {
+  const placed = await placeNew(path, write).catch((error: unknown) => {
     if (error !== unproved) throw error;
   });
-  return counts;
+  if (typeof placed !== "string") return undefined;
+  const filled = new Map([...(counts ?? [])].filter(([, size]) => size > 0));
+  return { path: placed, sizeBytes, rows: filled, leftOut: NOTHING_LEFT_OUT };
 }
 
 async function* transactionBytes(

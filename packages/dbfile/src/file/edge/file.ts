@@ -24,6 +24,8 @@ export interface ReadableFile extends Disposable {
    * a promise is kept, and callers give way to others between windows.
    */
   readAt(offset: number, into: Uint8Array): number;
+  /** Reports that a walk over the log has reached one of its entries, counted from 1. */
+  reachEntry?(entry: number, entries: number, offset: number): void;
   close(): void;
 }
 
@@ -67,6 +69,10 @@ export function readableOf(
       }
       progress.publish({ work: "read", path, doneBytes: offset + got, totalBytes: sizeBytes });
       return got;
+    },
+    reachEntry(entry, entries, offset) {
+      const doneBytes = entry === entries ? sizeBytes : offset;
+      progress.publish({ work: "replay", path, doneBytes, totalBytes: sizeBytes, entry, entries });
     },
     close,
     [Symbol.dispose]: close,

@@ -22,7 +22,7 @@ export interface RecoverySummary {
   readonly actions: readonly string[];
   /** Empty: nothing is lost that a disk still has. */
   readonly losses: readonly string[];
-  /** A rough guess from the sizes of the files and the election timers. */
+  /** A rough guess from the sizes of the files, their log entries and the election timers. */
   readonly estimatedMs: number;
   /** What is left for a person to repair or to decide. */
   readonly questions: readonly PlanFinding[];
@@ -130,6 +130,10 @@ function actionsOf({ outcome, works, servers }: Decision): string[] {
 
 /** A server loads or receives about this many bytes of a database in one millisecond. */
 const BYTES_PER_MS = 10_000;
+/** The time to apply one log entry that changes a few large rows, in ms. A server merges each such row anew. */
+const ENTRY_MS = { ovnha: 0.3, server: 1 };
+/** The usual size of such an entry in a continuous backup. */
+const ENTRY_BYTES = 600;
 
 /** A pod needs about this long to end, and its successor to start its servers. */
 const PODS_MS = 40_000;
@@ -147,13 +151,18 @@ export function estimateMs(decisions: readonly Decision[]): number {
 function databaseMs(decision: Decision): number {
   const { outcome, works, servers, timerMs } = decision;
   if (actionsOf(decision).length === 0) return 0;
-  const backupBytes = outcome.kind === "rebuild" && isSavedFile(outcome.source) ? outcome.source.contentBytes : 0;
+  const saved = outcome.kind === "rebuild" && isSavedFile(outcome.source) ? outcome.source : undefined;
+  const { contentBytes: backupBytes = 0, sizeBytes = 0 } = saved ?? {};
+  const entries = Math.max(
+    (sizeBytes - backupBytes) / ENTRY_BYTES,
+    ...servers.map(({ file }) => file?.logEntries ?? 0),
+  );
   const loadMs = 1_000 + Math.max(backupBytes, ...servers.map(({ file }) => file?.sizeBytes ?? 0)) / BYTES_PER_MS;
-  if (outcome.kind !== "repair") return 2 * timerMs + 4 * loadMs;
+  if (outcome.kind !== "repair") return 2 * timerMs + 4 * loadMs + entries * ENTRY_MS.ovnha;
   const { startFirst, startLater, staleIds, rejoins } = outcome;
   return (
     (works ? 0 : 2 * timerMs) +
-    (startFirst.length + startLater.length + 2 * rejoins.length) * loadMs +
+    (startFirst.length + startLater.length + 2 * rejoins.length) * (loadMs + entries * ENTRY_MS.server) +
     (staleIds.length + 1) * 1_000
   );
 }
