@@ -61,6 +61,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
+      terminal.limitHeapGrowth?.();
       const site = await reachFiles(await resolveSite(flags, terminal), terminal);
       const { folder } = memoryOf(site, terminal);
       end(

@@ -23,7 +23,7 @@ export type Terminal = {
   readonly outputClosed: AbortSignal;
   /** Resolves when the reader of standard output has caught up, or has gone. */
   readonly drained?: () => Promise<void>;
-  /** Trades some speed for a small heap, for a command that runs permanently. */
+  /** Trades some speed for a small heap, for a command that runs permanently or reads whole databases. */
   readonly limitHeapGrowth?: () => void;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Asks a question with the answers yes and no. Undefined without a terminal. An aborted signal means no. */
