@@ -76,8 +76,12 @@ function backupBeyondFiles(situation: Situation, source: Source, { clusterId, se
 function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Source, nowMs: number): Copy[] {
   const { key, options, servers, alternatives, lineage } = situation;
   const present = clustersOf(servers);
-  const others = (options.clusterBackups?.[key] ?? []).flatMap(({ clusterId }) => {
+  const origin = present.has(source.clusterId) ? undefined : lineage.originOf(source.clusterId)?.source;
+  const others = (options.clusterBackups?.[key] ?? []).flatMap(({ clusterId, recent = [] }) => {
     if (clusterId === source.clusterId || lineage.wasUndone(clusterId)) return [];
+    // The source is a file that a plan has prepared from this cluster, and it has all log entries of these backups.
+    const isCovered = recent.length > 0 && recent.every(({ index = Number.NaN }) => index <= (origin?.index ?? 0));
+    if (clusterId === origin?.clusterId && clusterId === situation.clusterId && isCovered) return [];
     // A cluster that stays on its members is not left behind yet.
     if (kind !== "rebuild" && present.has(clusterId)) return [];
     const isDisputed = alternatives.includes(clusterId) && !present.has(clusterId);
