@@ -22,4 +22,7 @@ if (!existsSync(program)) {
   // Standard output is for the results of the command.
   if (spawnSync(process.execPath, [build], { stdio: ["ignore", 2, 2] }).status !== 0) process.exit(1);
 }
+// Imported after the version check, because an older Node.js lacks what this module imports.
+const { enablePrivateCompileCache } = await import("./compile-cache.mjs");
+enablePrivateCompileCache(process.env);
 await import(program.href);
