@@ -1,5 +1,5 @@
 /** The HTTP server behind every `--listen`. It answers GET and HEAD for a fixed set of paths. */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { type AddressInfo, isIP, type Socket } from "node:net";
 import { UsageError } from "./errors.ts";
 import type { Terminal } from "./terminal.ts";
@@ -30,6 +30,8 @@ export async function serveHttp(
   address: string,
   terminal: Pick<Terminal, "err" | "signal">,
 ): Promise<void> {
+  // An `import` of this module also loads Node.js's `fetch` library, and a static one would do so at the start of every command.
+  const { createServer } = process.getBuiltinModule("node:http");
   const limits = {
     headersTimeout: IDLE_MS,
     requestTimeout: IDLE_MS,
