@@ -189,9 +189,6 @@ catalogs:
     aws4fetch:
       specifier: ^1.0.20
       version: 1.0.20
-    cli-table3:
-      specifier: ^0.6.5
-      version: 0.6.5
     commander:
       specifier: ^15.1.0
       version: 15.1.0
@@ -201,6 +198,9 @@ catalogs:
     fast-check:
       specifier: 5.0.1
       version: 5.0.1
+    get-east-asian-width:
+      specifier: ^1.7.0
+      version: 1.7.0
     jsonrpc-lite:
       specifier: ^2.2.0
       version: 2.2.0
@@ -384,15 +384,15 @@ importers:
       '@ovnha/testkit':
         specifier: workspace:*
         version: link:../testkit
-      cli-table3:
-        specifier: 'catalog:'
-        version: 0.6.5
       commander:
         specifier: 'catalog:'
         version: 15.1.0
       dockerfile-utils:
         specifier: 'catalog:'
         version: 0.16.3
+      get-east-asian-width:
+        specifier: 'catalog:'
+        version: 1.7.0
       kubernetes-models:
         specifier: 'catalog:'
         version: 5.1.0

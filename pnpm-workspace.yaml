@@ -8,10 +8,10 @@ packages:
 catalog:
   "@grafana/schema": 13.2.3
   aws4fetch: ^1.0.20
-  cli-table3: ^0.6.5
   commander: ^15.1.0
   dockerfile-utils: 0.16.3
   fast-check: 5.0.1
+  get-east-asian-width: ^1.7.0
   jsonrpc-lite: ^2.2.0
   kubernetes-models: 5.1.0
   log-update: ^8.0.0

@@ -1,5 +1,5 @@
 /** Text for people: lines that fit the terminal, and tables. */
-import Table from "cli-table3";
+import { alignColumns } from "./columns.ts";
 import { colours, type Terminal } from "./terminal.ts";
 import { widthOf, wrap } from "./wrap.ts";
 
@@ -10,13 +10,6 @@ export { size } from "./units.ts";
 export function print(terminal: Terminal, text: string): void {
   terminal.out(wrap(terminal, terminal.shown?.(text) ?? text));
 }
-
-const NO_LINES = Object.fromEntries(
-  [
-    ...["top", "top-mid", "top-left", "top-right", "bottom", "bottom-mid", "bottom-left", "bottom-right"],
-    ...["left", "left-mid", "mid", "mid-mid", "right", "right-mid"],
-  ].map((name) => [name, ""]),
-);
 
 export type TableOptions<Column extends string> = {
   /** Put before each line. */
@@ -63,14 +56,9 @@ export function table<const Column extends string>(
 }
 
 function drawTable(head: readonly string[], rows: readonly (readonly string[])[], indent: string): string {
-  const made = new Table({
-    head: [...head],
-    chars: { ...NO_LINES, middle: "  " },
-    style: { head: [], border: [], "padding-left": 0, "padding-right": 0 },
-  });
-  for (const row of rows) made.push([...row]);
-  const lines = made.toString().split("\n");
-  return lines.map((line) => `${`${indent}${line}`.trimEnd()}\n`).join("");
+  return alignColumns([head, ...rows])
+    .map((line) => `${`${indent}${line}`.trimEnd()}\n`)
+    .join("");
 }
 
 /** Returns `1 member` or `3 members`. */
