@@ -171,15 +171,25 @@ export function acceptedEmptyMs(entry: CatalogueEntry): number | undefined {
   return manifest.loss === undefined ? manifest.acceptedMs : endMs;
 }
 
-/** Returns whether a verified backup has none of the clients' rows that an earlier one has, and no operator has accepted that. */
-function isEmptied(entry: CatalogueEntry, entries: readonly CatalogueEntry[]): boolean {
-  const { database, manifest, startMs } = entry;
+/** Returns whether a verified backup has no rows from clients, and no operator has accepted that. */
+export function lacksClientRows(entry: CatalogueEntry): boolean {
+  const { database, manifest } = entry;
   if (manifest === undefined || hasClientRows(database, manifest) || !isVerified(entry)) return false;
-  const earlier = entries.filter(
-    (other) => other.database === database && other.startMs < startMs && isVerified(other),
-  );
-  const hadRows = earlier.map(countedRowsOf).some((rows) => rows !== undefined && hasClientRows(database, rows));
-  return hadRows && acceptedEmptyMs(entry) === undefined;
+  return acceptedEmptyMs(entry) === undefined;
+}
+
+/** Returns the backups that lack the clients' rows although an earlier verified one has some. */
+function emptiedAmong(entries: readonly CatalogueEntry[]): Set<CatalogueEntry> {
+  const lacking = entries.filter(lacksClientRows);
+  if (lacking.length === 0) return new Set();
+  const firstFilledMs = new Map<string, number>();
+  for (const entry of entries.filter(isVerified)) {
+    const { database, startMs } = entry;
+    const rows = countedRowsOf(entry);
+    if (rows !== undefined && hasClientRows(database, rows))
+      firstFilledMs.set(database, Math.min(startMs, firstFilledMs.get(database) ?? startMs));
+  }
+  return new Set(lacking.filter(({ database, startMs }) => startMs > (firstFilledMs.get(database) ?? startMs)));
 }
 
 /**
@@ -189,5 +199,6 @@ function isEmptied(entry: CatalogueEntry, entries: readonly CatalogueEntry[]): b
 export function withoutEmpty<Entry extends CatalogueEntry>(entries: readonly Entry[]): Entry[] {
   const sound = entries.filter((entry) => entry.trust !== "damaged" && !hasNoRows(entry));
   const filled = new Set(sound.map(({ database }) => database));
-  return entries.filter((entry) => !(hasNoRows(entry) && filled.has(entry.database)) && !isEmptied(entry, entries));
+  const emptied = emptiedAmong(entries);
+  return entries.filter((entry) => !(hasNoRows(entry) && filled.has(entry.database)) && !emptied.has(entry));
 }
