@@ -15,6 +15,7 @@ import {
 import type { VerifiedMark } from "../../store/mark.ts";
 import { markedBackup } from "../entry.ts";
 import { sortedBackups } from "../order.ts";
+import { type ReadAhead, readAhead } from "../../store/edge/read-ahead.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { aboutFile, archiveAround, namesIn } from "../../store/edge/stored.ts";
 
@@ -55,15 +56,18 @@ export async function listBackups(folder: string, nowMs: number = Date.now()): P
   const broken: { path: string; problem: string }[] = [];
   const debris: { path: string; modifiedMs: number }[] = [];
   const all = new Set(names);
+  const paths = names.filter(isManifestName).map((name) => join(folder, name.slice(0, -MANIFEST_SUFFIX.length)));
+  const ahead = await readAhead([...paths.map(manifestName), ...paths.map(verifiedName)], paths);
   for (const name of names.sort()) {
-    const path = join(folder, name);
     if (isPartialName(name) || isOrphan(name, all)) {
+      const path = join(folder, name);
       const modifiedMs = await modified(path);
       if (modifiedMs !== undefined) debris.push({ path, modifiedMs });
     }
-    if (!name.endsWith(MANIFEST_SUFFIX) || name.startsWith(".")) continue;
+    if (!isManifestName(name)) continue;
+    const path = join(folder, name);
     try {
-      const listed = await readOne(folder, name, all);
+      const listed = await readOne(folder, name, all, ahead);
       if (listed !== undefined) {
         backups.push(listed);
         continue;
@@ -79,6 +83,10 @@ export async function listBackups(folder: string, nowMs: number = Date.now()): P
   return { backups: sortedBackups(backups, nowMs), broken, debris };
 }
 
+function isManifestName(name: string): boolean {
+  return name.endsWith(MANIFEST_SUFFIX) && !name.startsWith(".");
+}
+
 /** A mark or a site file whose backup does not exist. Files with other names belong to someone else. */
 function isOrphan(name: string, names: ReadonlySet<string>): boolean {
   const suffix = [VERIFIED_SUFFIX, SITE_SUFFIX].find((end) => name.endsWith(end));
@@ -87,8 +95,15 @@ function isOrphan(name: string, names: ReadonlySet<string>): boolean {
 }
 
 /** Undefined if the backup does not exist. @throws BackupError */
-async function readOne(folder: string, name: string, names: ReadonlySet<string>): Promise<ListedBackup | undefined> {
-  const manifest = await readManifest(join(folder, name));
+async function readOne(
+  folder: string,
+  name: string,
+  names: ReadonlySet<string>,
+  ahead: ReadAhead,
+): Promise<ListedBackup | undefined> {
+  const textOf = async (path: string): Promise<string> => ahead.texts.get(path) ?? (await readSmallFile(path));
+  const manifestPath = join(folder, name);
+  const manifest = parseManifest(await textOf(manifestPath), manifestPath);
   const { file } = manifest;
   if (manifestName(file.name) !== name)
     throw new BackupError(
@@ -96,12 +111,14 @@ async function readOne(folder: string, name: string, names: ReadonlySet<string>)
       `the manifest ${name} describes ${file.name}, so it must be named ${manifestName(file.name)}`,
     );
   const path = join(folder, file.name);
-  const bytes = (await aboutFile(path))?.sizeBytes;
+  const bytes = ahead.sizes.get(path) ?? (await aboutFile(path))?.sizeBytes;
   if (bytes === undefined) return undefined;
   if (bytes !== file.bytes)
     throw new BackupError("DAMAGED", `${file.name} has ${bytes} bytes, but its manifest says ${file.bytes}`, { path });
   const sitePath = names.has(siteName(file.name)) ? siteName(path) : undefined;
-  const markText = await readSmallFile(verifiedName(path)).catch(() => undefined);
+  const markText = names.has(verifiedName(file.name))
+    ? await textOf(verifiedName(path)).catch(() => undefined)
+    : undefined;
   return { ...markedBackup(path, manifest, markText), sitePath };
 }
 

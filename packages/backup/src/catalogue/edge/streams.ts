@@ -29,7 +29,10 @@ export async function continuousEntriesIn(directory: string): Promise<Continuous
     throw error;
   });
   const entries: ContinuousEntry[] = [];
-  for (const name of names.filter((name) => isBackupName(uncompressedName(name)))) {
+  const all = new Set(names);
+  const hasState = (name: string): boolean =>
+    all.has(streamStateName(name)) || all.has(streamStateName(uncompressedName(name)));
+  for (const name of names.filter((name) => isBackupName(uncompressedName(name)) && hasState(name))) {
     const entry = await readContinuousEntry(join(directory, name));
     if (entry !== undefined) entries.push(entry);
   }
