@@ -15,7 +15,7 @@ export function writer(stream: Output): (text: string) => void {
 // Bold, dim, inverse and the foreground colours, with their ends: what the commands use. Other codes can hide text (8: concealed).
 const COLOUR = /^.\[(?:[0-27]|2[27]|3[0-79]|9[0-7])m/s;
 // Characters that control a terminal, reorder text or are not shown. Two joiners stay, which words and emoji need.
-const CONTROL = /(?![\t\n\u200C\u200D])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+const CONTROL = /[[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]--[\t\n\u200C\u200D]]/gv;
 
 /** Replaces control characters by escapes such as `\u001B`, which JSON has too. Newlines and the commands' colours stay. */
 export function visible(text: string): string {
