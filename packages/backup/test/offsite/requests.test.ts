@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
 import { temporaryFolder } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { listBucket, openBucket, uploadBackups } from "../../src/index.ts";
 import { s3Settings } from "../../src/offsite/s3-settings.ts";
 import { readText } from "../../src/offsite/edge/stored-backups.ts";
@@ -155,4 +155,12 @@ test("new periodic backups are uploaded although the listing times out", async (
   const lags = await readUploadLags(site.backups, bucket.address, site.nowMs);
   expect(lags).toMatchObject([{ lagMs: 0, error: expect.stringContaining("delete markers") }]);
   await expect(uploadBackups(bucket, { from: site.backups })).rejects.toThrow("cannot list");
+});
+
+test("the requests to a bucket share their signing key", async () => {
+  const bucket = openBucket(ADDRESS, { env: await serve((_, reply) => reply.end("text")) });
+  using sign = vi.spyOn(crypto.subtle, "sign");
+  for (let request = 0; request < 10; request++) await readText(bucket, "key", undefined);
+  // Each request takes one signature, and the key takes four. A new key is derived at midnight.
+  expect(sign.mock.calls.length).toBeOneOf([14, 18]);
 });

@@ -15,6 +15,8 @@ import { firstBytes, writePieces } from "./pieces.ts";
 
 export type Connection = S3Settings & {
   readonly routes: Routes;
+  /** The signer stores one key here for each day. Deriving it takes four of the five HMACs of a request. */
+  readonly signingKeys: Map<string, ArrayBuffer>;
   readonly timeoutMs: number;
   /** Replaces `timeoutMs` for a listing, once the connection is open. */
   readonly listingTimeoutMs: number;
@@ -45,6 +47,7 @@ export type S3Reply = {
 const RETRY_PAUSES_MS = [250, 1_000];
 /** A closed connection, and a proxy's temporary failures. */
 const RETRIED_CODES = ["ECONNRESET", "EPIPE", "HTTP 502", "HTTP 503", "HTTP 504"];
+const SIGNING_KEYS_MAX = 2;
 const XML_BYTES_MAX = 8 * 2 ** 20;
 const ERROR_BYTES_MAX = 64 * 1024;
 /** The slowest transfer that is waited for: 10 kB/s. */
@@ -104,12 +107,14 @@ async function exchange(
   { action, method, target, body, signal }: S3Request,
   unsigned: Record<string, string>,
 ): Promise<IncomingMessage> {
-  const { keys, region, caPath, timeoutMs } = connection;
+  const { keys, region, caPath, timeoutMs, signingKeys } = connection;
   const url = `${connection.url}${target}`;
   // A program that uses no bucket does not load this.
   const { AwsV4Signer } = await import("aws4fetch");
   const ca = caPath === undefined ? undefined : await readCa(caPath);
-  const signed = await new AwsV4Signer({ ...keys, region, service: "s3", method, url, headers: unsigned }).sign();
+  if (signingKeys.size > SIGNING_KEYS_MAX) signingKeys.clear();
+  const scope = { ...keys, region, service: "s3", cache: signingKeys };
+  const signed = await new AwsV4Signer({ ...scope, method, url, headers: unsigned }).sign();
   const headers = Object.fromEntries(signed.headers);
   const tunnel = new AbortController();
   const start = await prepareRequest(route, new URL(url), {

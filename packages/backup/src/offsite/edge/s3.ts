@@ -46,6 +46,7 @@ export function openBucket(address: string, options: BucketOptions = {}): Bucket
   const connection = {
     ...settings,
     routes: new Routes({ url: settings.url, proxy: settings.proxy, trust }, systemCodeOf),
+    signingKeys: new Map(),
     timeoutMs,
     listingTimeoutMs: options.timeoutMs ?? LISTING_TIMEOUT_MS,
   };
