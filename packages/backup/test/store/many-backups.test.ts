@@ -6,10 +6,11 @@ import { localRunner } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { beforeEach, expect, test } from "vitest";
-import { listBackups, takeBackup, verifyBackup } from "../../src/index.ts";
+import { listBackups, takeBackup, uploadBackups, verifyBackup } from "../../src/index.ts";
 import { LIST_SCRIPT, parseListing } from "../../src/remote/listing.ts";
 import { READ_AHEAD_FILES_MIN, readAhead } from "../../src/store/edge/read-ahead.ts";
 import { backupName, manifestName, siteName, verifiedName } from "../../src/store/names.ts";
+import { MemoryBucket } from "../offsite/memory-bucket.ts";
 
 const COUNT = READ_AHEAD_FILES_MIN;
 
@@ -89,4 +90,11 @@ test("in a shell's listing, a broken backup does not affect the others of its ba
   expect(problems).toEqual([1, 2].map((hour) => expect.stringContaining(pathAt(hour))));
   expect(entries).toHaveLength(COUNT - 2);
   expect(entries.filter(({ trust }) => trust !== "verified").map(({ path }) => path)).toEqual([pathAt(3)]);
+});
+
+test("a second upload sends only the backup whose files have changed", async () => {
+  const bucket = new MemoryBucket();
+  expect((await uploadBackups(bucket, { from: directory })).uploaded).toHaveLength(COUNT);
+  appendFileSync(verifiedName(pathAt(7)), "\n");
+  expect((await uploadBackups(bucket, { from: directory })).uploaded).toEqual([`${bucket.address}/${nameAt(7)}`]);
 });

@@ -4,6 +4,7 @@ import { type ManifestEntry, manifestEntry } from "../../catalogue/entry.ts";
 import type { BackupError } from "../../error.ts";
 import { checkOptions } from "../../safety.ts";
 import { digestFile } from "../../store/edge/digest.ts";
+import { type ReadAhead, readAhead } from "../../store/edge/read-ahead.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { storedPieces } from "../../store/edge/stored.ts";
 import { manifestName, siteName, verifiedName } from "../../store/names.ts";
@@ -73,6 +74,8 @@ async function uploadMissing(
   const backups = (await listBackups(from)).backups.filter((backup) => isUploadable(manifestEntry(backup)));
   if (timeout === undefined) await ledger.pruneReceipts((name) => stored.has(name));
   const receipts = await ledger.receipts();
+  const companions = backups.flatMap((backup) => companionsOf(backup).map((nameOf) => nameOf(backup.path)));
+  const ahead = await readAhead(companions, []);
   const uploaded: string[] = [];
   let newest: ListedBackup["manifest"] | undefined;
   let localError: BackupError | undefined;
@@ -80,7 +83,7 @@ async function uploadMissing(
     const { name } = backup.manifest.file;
     if (timeout !== undefined && receipts.has(name)) continue;
     try {
-      if (await uploadBackup(bucket, backup, stored.get(name), signal)) uploaded.push(pathIn(bucket, name));
+      if (await uploadBackup(bucket, backup, stored.get(name), ahead, signal)) uploaded.push(pathIn(bucket, name));
       if (!receipts.has(name)) await ledger.addReceipt(name);
       if (backup.manifest.createdAt > (newest?.createdAt ?? "")) newest = backup.manifest;
     } catch (error) {
@@ -102,20 +105,33 @@ function alternatingDatabases(backups: readonly ListedBackup[]): ListedBackup[] 
     .map(({ backup }) => backup);
 }
 
+/** Returns the functions that name a backup's small files, the manifest last. */
+function companionsOf({ sitePath, verified }: ListedBackup): ((name: string) => string)[] {
+  return [...(sitePath ? [siteName] : []), ...(verified ? [verifiedName] : []), manifestName];
+}
+
 /** Uploads the objects that are missing or have another size, the manifest last. Returns whether there were any. */
 async function uploadBackup(
   bucket: Bucket,
-  { path, manifest: { file }, sitePath, verified }: ListedBackup,
+  backup: ListedBackup,
   stored: StoredBackup | undefined,
+  ahead: ReadAhead,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
+  const {
+    path,
+    manifest: { file },
+  } = backup;
   const objects = new Map<string, ObjectBody>();
   if (stored?.sizes.get(file.name) !== file.bytes) {
     if ((await digestFile(path, signal)).sha256 !== file.sha256)
       throw damagedFile(path, "it does not match its manifest");
     objects.set(file.name, () => storedPieces(path, signal));
   }
-  for (const nameOf of [...(sitePath ? [siteName] : []), ...(verified ? [verifiedName] : []), manifestName]) {
+  for (const nameOf of companionsOf(backup)) {
+    // The text that was read ahead may be old by now, so it is never uploaded.
+    const known = ahead.texts.get(nameOf(path));
+    if (known !== undefined && stored?.sizes.get(nameOf(file.name)) === Buffer.byteLength(known)) continue;
     const bytes = Buffer.from(await readSmallFile(nameOf(path)));
     if (stored?.sizes.get(nameOf(file.name)) !== bytes.length) objects.set(nameOf(file.name), () => [bytes]);
   }
