@@ -4,7 +4,7 @@
  */
 import type { Manifest } from "../store/manifest.ts";
 import { checkContinuity, type Discontinuity, type ServedData } from "./continuity.ts";
-import { type CatalogueEntry, hasNoRows, lacksClientRows, type ManifestEntry, withoutEmpty } from "./entry.ts";
+import { type CatalogueEntry, emptyAmong, hasNoRows, type ManifestEntry } from "./entry.ts";
 import { describeDrop } from "./row-loss.ts";
 
 type Loss = { readonly table?: string; readonly message: string };
@@ -14,7 +14,7 @@ export function findLosses(manifest: Manifest, verified: readonly ManifestEntry[
   const { database, file, doubt, loss } = manifest;
   // A backup with a mark was compared before it got the mark. No mark makes a backup without rows good.
   const marked = verified.find((other) => other.manifest.file.name === file.name);
-  if (marked !== undefined && !hasNoRows({ manifest }) && !isEmpty(marked, verified)) return [];
+  if (marked !== undefined && !hasNoRows({ manifest }) && !emptyAmong(verified)(marked)) return [];
   const others = verified.filter((other) => other.database === database && other.manifest.file.name !== file.name);
   const own = others.filter(({ clusterId }) => clusterId === manifest.cluster?.cid);
   const doubts = doubt === undefined || own.some((other) => settlesDoubt(other, manifest)) ? [] : [{ message: doubt }];
@@ -26,11 +26,6 @@ export function findLosses(manifest: Manifest, verified: readonly ManifestEntry[
   const acceptance = manifest.acceptedMs === undefined ? undefined : { atMs: manifest.acceptedMs, counted: manifest };
   const continuity = checkContinuity({ served, backups: others, acceptance });
   return [...doubts, ...(continuity.answer === "yes" ? recorded : describeLoss(continuity, manifest))];
-}
-
-/** Looks at the other backups only if this one lacks rows, because a verification asks for each backup of a directory. */
-function isEmpty(entry: ManifestEntry, verified: readonly ManifestEntry[]): boolean {
-  return (hasNoRows(entry) || lacksClientRows(entry)) && !withoutEmpty(verified).includes(entry);
 }
 
 /** Describes a backup as the data that was in service when it was taken. */

@@ -1,6 +1,6 @@
 /** What the earlier backups in a directory say about a new one. */
 import { hasSameData, type Subject } from "./clusters.ts";
-import { type CatalogueEntry, hasManifest, isVerified, withoutEmpty } from "./entry.ts";
+import { type CatalogueEntry, emptyAmong, hasManifest, isVerified } from "./entry.ts";
 
 /**
  * Returns the backup to compare with: the newest verified full one that was taken until `atMs`. One of the same cluster comes first,
@@ -10,13 +10,18 @@ export function previousOf(
   served: Subject & { readonly atMs: number },
   backups: readonly CatalogueEntry[],
 ): CatalogueEntry | undefined {
-  const verified = withoutEmpty(backups).filter(hasManifest).filter(isVerified);
+  const verified = backups.filter(hasManifest).filter(isVerified);
   const earlier = verified.filter(({ endMs }) => endMs <= served.atMs).toSorted((a, b) => b.endMs - a.endMs);
   const isSameCluster = ({ clusterId }: CatalogueEntry): boolean => clusterId === served.clusterId;
-  const [byIndex] = verified
+  const byIndex = verified
     .filter((backup) => isSameCluster(backup) && (backup.index ?? Number.NaN) <= (served.index ?? Number.NaN))
     .toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
-  return earlier.find(isSameCluster) ?? byIndex ?? earlier.find((backup) => hasSameData(backup, served)) ?? earlier[0];
+  const sameData = earlier.filter((backup) => hasSameData(backup, served));
+  const isEmpty = emptyAmong(backups);
+  return earlier
+    .filter(isSameCluster)
+    .concat(byIndex, sameData, earlier)
+    .find((backup) => !isEmpty(backup));
 }
 
 /** Returns the last election timer that was recorded for a cluster. `entries` has the most recent backup first. */

@@ -172,7 +172,7 @@ export function acceptedEmptyMs(entry: CatalogueEntry): number | undefined {
 }
 
 /** Returns whether a verified backup has no rows from clients, and no operator has accepted that. */
-export function lacksClientRows(entry: CatalogueEntry): boolean {
+function lacksClientRows(entry: CatalogueEntry): boolean {
   const { database, manifest } = entry;
   if (manifest === undefined || hasClientRows(database, manifest) || !isVerified(entry)) return false;
   return acceptedEmptyMs(entry) === undefined;
@@ -201,4 +201,14 @@ export function withoutEmpty<Entry extends CatalogueEntry>(entries: readonly Ent
   const filled = new Set(sound.map(({ database }) => database));
   const emptied = emptiedAmong(entries);
   return entries.filter((entry) => !(hasNoRows(entry) && filled.has(entry.database)) && !emptied.has(entry));
+}
+
+/** Returns a test for the entries that {@link withoutEmpty} leaves out. It looks at the others only if an entry lacks rows. */
+export function emptyAmong(entries: readonly CatalogueEntry[]): (entry: CatalogueEntry) => boolean {
+  let kept: ReadonlySet<CatalogueEntry> | undefined;
+  return (entry) => {
+    if (!hasNoRows(entry) && !lacksClientRows(entry)) return false;
+    kept ??= new Set(withoutEmpty(entries));
+    return !kept.has(entry);
+  };
 }

@@ -5,7 +5,14 @@ import { findLosses } from "../../src/catalogue/backup-losses.ts";
 import { previousOf } from "../../src/catalogue/baseline.ts";
 import { checkContinuity, type ServedData } from "../../src/catalogue/continuity.ts";
 import { planDeletions } from "../../src/catalogue/deletion.ts";
-import { type CatalogueEntry, continuousEntry, type ManifestEntry, manifestEntry } from "../../src/catalogue/entry.ts";
+import {
+  type CatalogueEntry,
+  continuousEntry,
+  emptyAmong,
+  type ManifestEntry,
+  manifestEntry,
+  withoutEmpty,
+} from "../../src/catalogue/entry.ts";
 import { SiteCatalogue } from "../../src/catalogue/site-catalogue.ts";
 import type { Manifest } from "../../src/store/manifest.ts";
 
@@ -275,4 +282,26 @@ describe("the backup to compare with", () => {
     expect(previousOf(now, [future, before])).toBe(before);
     expect(previousOf(now, [backup(-1, switches(1), 80)])).toMatchObject({ index: 80 });
   });
+});
+
+test("a backup is empty if it has no rows, or lacks the clients' rows of an earlier verified one", async () => {
+  const kinds = { blank: {}, bootstrapped: switches(0), filled: switches(5) };
+  const kind = fc.constantFrom("blank", "bootstrapped", "filled");
+  const history = fc.array(fc.record({ kind, daysAgo: fc.nat(4), isVerified: fc.boolean() }));
+  await fc.assert(
+    fc.property(history, (all) => {
+      const entries = all.map(({ kind, daysAgo, isVerified }): CatalogueEntry => {
+        return { ...backup(daysAgo, kinds[kind], 1), trust: isVerified ? "verified" : "unverified" };
+      });
+      const expected = all.map(({ kind, daysAgo, isVerified }) => {
+        if (kind === "filled") return false;
+        if (kind === "blank" && all.some((other) => other.kind !== "blank")) return true;
+        return (
+          isVerified && all.some((other) => other.kind === "filled" && other.isVerified && other.daysAgo > daysAgo)
+        );
+      });
+      expect(entries.map(emptyAmong(entries))).toEqual(expected);
+      expect(withoutEmpty(entries)).toEqual(entries.filter((_, at) => !expected[at]));
+    }),
+  );
 });

@@ -59,10 +59,11 @@ export async function readContinuousEntry(path: string): Promise<ContinuousEntry
 
 /** Returns what the state file of a continuous file says, also if the database file was compressed later. */
 export async function readStreamState(path: string): Promise<StreamState | undefined> {
-  const text = await readSmallFile(streamStateName(path))
-    .catch(() => readSmallFile(streamStateName(uncompressedName(path))))
-    .catch(() => "");
-  return parseStreamState(text);
+  for (const name of new Set([path, uncompressedName(path)])) {
+    const text = await readSmallFile(streamStateName(name)).catch(() => undefined);
+    if (text !== undefined) return parseStreamState(text);
+  }
+  return undefined;
 }
 
 /** Returns a warning if a file without a valid state file seems to belong to a continuous backup, which can have gaps. */

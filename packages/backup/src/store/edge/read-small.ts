@@ -2,6 +2,7 @@
 import { stat } from "node:fs/promises";
 import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { BackupError } from "../../error.ts";
+import { ioError } from "./io-error.ts";
 import { storedPieces } from "./stored.ts";
 
 /** Far more than the manifest of a database with a thousand tables. */
@@ -12,7 +13,11 @@ export async function readSmallFile(path: string): Promise<string> {
   const refuse = (what: string): never => {
     throw new BackupError("MANIFEST", `${path} ${what}, so it is not a manifest`, { path });
   };
-  if ((await stat(path).catch(() => undefined))?.isFile() === false) refuse("is not a regular file");
+  const about = await stat(path).catch((cause: NodeJS.ErrnoException) => {
+    // A path into an archive fails with another code.
+    if (cause.code === "ENOENT") throw ioError(cause, path);
+  });
+  if (about?.isFile() === false) refuse("is not a regular file");
   let bytes = Buffer.alloc(0);
   for await (const piece of storedPieces(path)) {
     bytes = Buffer.concat([bytes, piece]);
