@@ -242,8 +242,10 @@ class Walk {
 
 /** Whether an entry is a tar archive itself, plain or compressed with gzip. */
 function holdsTar(head: Uint8Array): boolean {
+  // A failed attempt to decompress costs more than everything else that is done for an entry.
+  if (head[0] !== 0x1f || head[1] !== 0x8b) return isTarHeader(head);
   try {
-    return isTarHeader(head) || isTarHeader(zlib.gunzipSync(head, { finishFlush: zlib.constants.Z_SYNC_FLUSH }));
+    return isTarHeader(zlib.gunzipSync(head, { finishFlush: zlib.constants.Z_SYNC_FLUSH }));
   } catch {
     return false;
   }
