@@ -221,6 +221,7 @@ export class TableRows {
     const patch = yield* open.change(yield* this.parseInSlices(uuid, change), this.#inColumn(uuid));
     this.#openBytes += change.length;
     onChange?.(patch);
+    if (this.#openBytes > OPEN_BYTES_MAX && this.#open.size > 1) yield* this.close();
   }
 
   #set(uuid: Uint32Array, bytes: Uint8Array, isOwned: boolean, offset?: number): void {
@@ -328,7 +329,16 @@ export class TableRows {
 
   /** Applies a difference to a decoded row, as a client does. @throws DbFileError as {@link decode} does. */
   modified(uuid: string, row: AnyRow, diff: JsonObject): AnyRow {
-    return this.#withColumns(uuid, diff, () => this.codec.applyModify(row, diff));
+    return this.#withColumns(uuid, diff, () => {
+      const after = this.codec.applyModify(row, diff);
+      // Only the encoder checks ranges and lengths. Of a value without a size limit, the changed elements are enough.
+      for (const [name, json] of Object.entries(diff)) {
+        const codec = this.codec.codec(name) as ColumnCodec;
+        const { min, max } = codec.column.type;
+        codec.encode(min === 0 && max === Number.POSITIVE_INFINITY ? codec.decode(json) : after[name]);
+      }
+      return after;
+    });
   }
 
   #withColumns(uuid: string, json: JsonObject, decode: () => AnyRow): AnyRow {

@@ -9,7 +9,7 @@ import { DbFileError } from "../../error.ts";
 import { judge } from "../../check/edge/check-cluster.ts";
 import { checkOptions } from "../../safety.ts";
 import { rowsOf } from "./content-of.ts";
-import { type Created, snapshotText } from "./create.ts";
+import { type Created, createStandalone, snapshotText } from "./create.ts";
 import { writeRows } from "./flatten.ts";
 import { paced, runPaced } from "../../file/edge/pace.ts";
 import { openDbFile } from "../../file/edge/db-file.ts";
@@ -17,6 +17,7 @@ import { EntryReader } from "../../check/edge/entry-reader.ts";
 import { examineFile } from "../../check/edge/examine.ts";
 import { placeNew, refuseLocked, refuseTaken } from "../../file/edge/place.ts";
 import { RecordWriter } from "../../record/edge/record-writer.ts";
+import type { TableRows } from "../../rows/table-rows.ts";
 import { FileRows } from "../../replay/file-rows.ts";
 import { replay } from "../../replay/edge/replay.ts";
 
@@ -32,9 +33,10 @@ export type CompactOptions = {
 /**
  * Writes a compacted copy of a file that no server uses.
  *
- * A standalone file becomes its schema and one transaction, as with `ovsdb-tool compact`. A member's file, which ovsdb-tool
- * cannot compact, becomes what the server would write: a snapshot of the committed entries, then term, vote and the other
- * entries. It is the same server, so it must replace the source. Never start a server with each of them.
+ * A standalone file becomes its schema and one transaction, as with `ovsdb-tool compact`, although columns with their default
+ * value may remain. A member's file, which ovsdb-tool cannot compact, becomes what the server would write: a snapshot of the
+ * committed entries, then term, vote and the other entries. It is the same server, so it must replace the source. Never start a
+ * server with each of them.
  *
  * @throws DbFileError `LOCKED` if a server uses the source (use `ovs-appctl ovsdb-server/compact` instead), `DAMAGED` if the
  * source is not readable to its end, `BAD_RECORD` if a member's file has any fault, `JOINING`, `EXISTS`, `IO`. After an error
@@ -57,7 +59,16 @@ export async function compact(options: CompactOptions): Promise<Created> {
     });
   }
   const { content } = await replay(file, { signal });
-  return writeRows(new FileRows(content), target, { comment, signal });
+  if (![...content.tables.values()].some(hasEphemeralValues))
+    return writeRows(new FileRows(content), target, { comment, signal });
+  return createStandalone({ path: target, schema: content.schema, rows: rowsOf(content), comment, signal });
+}
+
+/** A server stores no such values. A compaction leaves them out, so these rows cannot be copied as bytes. */
+function hasEphemeralValues(table: TableRows): boolean {
+  const ephemeral = [...table.schema.columns.values()].filter((column) => column.ephemeral);
+  if (ephemeral.length === 0) return false;
+  return [...table.uuids()].some((uuid) => ephemeral.some(({ name }) => table.json(uuid)?.[name] !== undefined));
 }
 
 async function magicOf(path: string): Promise<string> {
