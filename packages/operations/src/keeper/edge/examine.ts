@@ -16,7 +16,7 @@ import { withNorthbounds } from "../../survey/edge/northbounds.ts";
 import { OffsiteBackups } from "../../survey/edge/offsite-backups.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { SearchedSite } from "../../survey/edge/site-backups.ts";
-import { SiteFiles } from "../../survey/edge/site-files.ts";
+import { type ComparedLogs, SiteFiles } from "../../survey/edge/site-files.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
@@ -46,6 +46,7 @@ export class KeeperExaminer {
   #history: History | undefined;
   #previous: Observation | undefined;
   #files: SiteFiles | undefined;
+  readonly #logs: ComparedLogs = new Map();
   #isWritingNotes = false;
 
   constructor(options: MemoryOptions, state: SavedState) {
@@ -116,7 +117,7 @@ export class KeeperExaminer {
   async addFiles(site: Site, facts: Facts, isThorough: boolean): Promise<Facts> {
     const { signal } = this.#options;
     const { hosts = unsurveyed(site) } = facts;
-    this.#files ??= new SiteFiles(placesOf(await this.#withBackups(site), undefined, signal));
+    this.#files ??= new SiteFiles(placesOf(await this.#withBackups(site), undefined, signal), this.#logs);
     const counted = isThorough
       ? await this.#files.add({ ...facts, hosts, accepted: await this.#memory(site).acceptedClusters() })
       : { rows: await this.#files.countSplit(facts) };

@@ -149,9 +149,13 @@ function backupAhead(situation: Diagnosis, clusterId: string, index: number | un
     });
   const log = options.logs?.[key];
   // A member's file may well end before a backup does, so its transactions speak only about the backups that it has passed.
+  // A continuous backup can also miss transactions that cancel each other out, so the rows have the last word.
   const passed = recent
     .map((one) => ({ ...one, index: one.state?.index ?? one.manifest?.cluster?.index }))
-    .filter((one) => log?.clusterId === clusterId && (one.index ?? 0) <= log.index);
+    .filter(
+      ({ index = 0, manifest }) => log?.clusterId === clusterId && (manifest?.cluster?.indexMax ?? index) <= log.index,
+    )
+    .filter(({ path }) => options.uniqueRows?.[path]?.[clusterId]?.count !== 0);
   const answers = [ofServer, check({ index }, recent), log && check(log, passed)];
   const continuity = answers.find((one) => one?.answer === "no");
   if (continuity?.answer !== "no") return [];

@@ -26,6 +26,8 @@ import type { Places } from "./places.ts";
 import { clusterBackupsIn, continuityOf, isServing, type SearchedSite, siteCatalogue } from "./site-backups.ts";
 import { asideFiles, handMadeOf, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
+export type ComparedLogs = Map<DatabaseKey, { readonly question: string; readonly answer: LogComparison | undefined }>;
+
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
 export class SiteFiles {
   readonly #places: Places;
@@ -35,13 +37,15 @@ export class SiteFiles {
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
   readonly #clusterBackups = new Map<DatabaseKey, ClusterBackups[]>();
   readonly #continuity = new Map<DatabaseKey, { readonly question: string; readonly answer: Continuity }>();
-  readonly #logs = new Map<DatabaseKey, { readonly question: string; readonly answer: LogComparison | undefined }>();
+  readonly #logs: ComparedLogs;
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
   /** By database and cluster ID. `position` is how far the backup had got when it was read. */
   readonly #continuous = new Map<string, { readonly position: string; readonly file: SourceFacts | undefined }>();
 
-  constructor(places: Places) {
+  /** `logs` can outlive this object, so that a keeper does not copy the leader's file in every round. */
+  constructor(places: Places, logs: ComparedLogs = new Map()) {
+    this.#logs = logs;
     this.#places = places;
   }
 
@@ -91,7 +95,8 @@ export class SiteFiles {
       else await this.#readBeforeCut(situation);
     const situations = situationsOf(site, survey.observation, this.#addedTo(survey));
     await this.#checkContinuity(situations);
-    for (const situation of situations) await this.#compareLogs(situation);
+    // A restore continues with its sources, and not with a member's log.
+    if (survey.hosts.sources.length === 0) for (const situation of situations) await this.#compareLogs(situation);
     return this.#addedTo(survey);
   }
 
