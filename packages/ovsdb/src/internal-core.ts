@@ -8,3 +8,4 @@ export {
   KEY_TABLE,
   withoutKeyRows,
 } from "./transaction/sequence/recognize.ts";
+export { differenceOf } from "./value/difference.ts";

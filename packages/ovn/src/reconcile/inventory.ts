@@ -1,5 +1,6 @@
 /** The rows of the managed tables, indexed for planning. It follows a replica change by change, and does no I/O. */
 import type { DatabaseSchema } from "@ovnha/client/core";
+import { differenceOf } from "@ovnha/client/internal/core";
 import { type Claim, claimsOf, KEY_MARK, type Marks, OWNER_MARK, ROW_MARK, readRowMark } from "./marks.ts";
 import { mentionsOf } from "./mentions.ts";
 import { type Column, keyOf, type Shape, shapesOf } from "./shape.ts";
@@ -139,8 +140,8 @@ export class Inventory {
 
   #relink(from: Stored, column: Column, before: Values, after: Values): void {
     const [old, now] = [elementsOf(before[column.name]), elementsOf(after[column.name])];
-    const differing = [...old].filter((uuid) => !now.has(uuid)).concat([...now].filter((uuid) => !old.has(uuid)));
-    for (const uuid of differing) {
+    const { removed, added } = differenceOf(old, now);
+    for (const uuid of [...removed, ...added]) {
       const target = this.#rows.get(uuid);
       if (target === undefined) continue;
       if (column.kind === "children") settle(target, undefined);

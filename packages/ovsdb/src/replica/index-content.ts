@@ -47,12 +47,25 @@ export class IndexContent {
 
   replace(before: Row, after: Row, ref: RowRef): void {
     if (this.#reader.sameKeys(before, after)) return;
-    this.delete(before, ref);
-    this.add(after, ref);
+    const changed = this.#reader.changedKeys?.(before, after);
+    if (changed === undefined) {
+      this.delete(before, ref);
+      this.add(after, ref);
+    } else {
+      for (const key of changed.removed) this.#delete(key, ref);
+      for (const key of changed.added) this.#add(key, ref);
+    }
   }
 
   has(key: Key): boolean {
     return this.#buckets.has(hashKey(key));
+  }
+
+  /** The number of rows that have the key. */
+  count(key: Key): number {
+    const bucket = this.#buckets.get(hashKey(key));
+    if (typeof bucket !== "object") return bucket === undefined ? 0 : 1;
+    return Array.isArray(bucket) ? bucket.length : (bucket as Set<RowRef>).size;
   }
 
   /** One row that has the key. */

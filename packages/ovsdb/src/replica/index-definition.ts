@@ -1,6 +1,7 @@
 /** What an index is over, and how a row's keys are read. */
 import { ValueError } from "../error/index.ts";
 import { findColumn, type TableSchema } from "../schema/schema.ts";
+import { asCollection, type Collection, type Difference, differenceOf } from "../value/difference.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
 import { hashKey, isCompound, type Key, type KeyPart, keyPart } from "./key.ts";
@@ -32,15 +33,23 @@ export type IndexDefinition<R = Row> = IndexOptions &
     | { readonly key: (row: R) => KeyPart | readonly KeyPart[] }
   );
 
-/** For `referringTo`, a table also has indexes by every row that a column refers to, as a key or a value of a map too. */
-export type StoreIndexDefinition = IndexDefinition | (IndexOptions & { readonly references: string });
+/**
+ * The client makes two more kinds of index for itself:
+ *
+ * - `references`: by every row that a column refers to, as a key or a value of a map too. It serves `referringTo`.
+ * - `pairs`: by every `[key, value]` of a map column. It serves conditions with `includes`.
+ */
+export type StoreIndexDefinition =
+  IndexDefinition | (IndexOptions & ({ readonly references: string } | { readonly pairs: string }));
 
 /** How an index reads rows. */
 export type KeyReader = {
-  /** One key; undefined parts included. With `each` this is unused. */
+  /** One key; undefined parts included. With `keysOf` this is unused. */
   readonly keyOf: (row: Row) => Key;
-  /** Only for `each` and `references`: all keys of the row, without repeats. */
+  /** Only for `each`, `references` and `pairs`: all keys of the row, without repeats. */
   readonly keysOf: ((row: Row) => readonly Key[]) | undefined;
+  /** The keys to remove and then to add when a row changes. Without it, all keys are replaced. */
+  readonly changedKeys?: (before: Row, after: Row) => Difference<Key>;
   /** True if both rows have the same keys, found without building them where that is cheap. */
   readonly sameKeys: (one: Row, other: Row) => boolean;
   readonly options: IndexOptions;
@@ -76,6 +85,7 @@ export function compileIndex(
     return column;
   };
   if ("each" in definition) return { ...byEach(checked(definition.each, "many")), ...common };
+  if ("pairs" in definition) return { ...byPairs(checked(definition.pairs, "map")), ...common };
   if ("references" in definition) return { ...byReferences(table, checked(definition.references)), ...common };
   if ("columns" in definition) {
     const [only, ...more] = definition.columns.map((column) => checked(column));
@@ -122,11 +132,27 @@ function byMapKey(column: string, key: KeyPart): Reading {
 }
 
 function byEach(column: string): Reading {
-  const keysOf = (row: Row): Key[] => {
-    const members = row[column] as ReadonlyMap<Value, Value> | undefined;
-    return members === undefined ? [] : Array.from(members.keys(), keyPart);
+  return byMembers(column, keyPart);
+}
+
+function byPairs(column: string): Reading {
+  return byMembers(column, (key, map) => [keyPart(key), keyPart((map as ReadonlyMap<Value, Value>).get(key))]);
+}
+
+/** Reads one key for each element of a set, or each key of a map. */
+function byMembers(column: string, keyOfMember: (member: Value, members: Collection<Value>) => Key): Reading {
+  const membersOf = (row: Row): Collection<Value> => asCollection(row[column]);
+  const keysIn = (members: Collection<Value>, chosen: Iterable<Value>): Key[] =>
+    Array.from(chosen, (member) => keyOfMember(member, members));
+  return {
+    keyOf: () => undefined,
+    keysOf: (row) => keysIn(membersOf(row), membersOf(row).keys()),
+    sameKeys: (one, other) => one[column] === other[column],
+    changedKeys(before, after) {
+      const { removed, added } = differenceOf(membersOf(before), membersOf(after));
+      return { removed: keysIn(membersOf(before), removed), added: keysIn(membersOf(after), added) };
+    },
   };
-  return { keyOf: () => undefined, keysOf, sameKeys: (one, other) => sameValue(one[column], other[column]) };
 }
 
 function byReferences(table: TableSchema, column: string): Reading {
@@ -134,6 +160,8 @@ function byReferences(table: TableSchema, column: string): Reading {
   const [inKeys, inValues] = [type?.key.refTable !== undefined, type?.value?.refTable !== undefined];
   if (!inKeys && !inValues)
     throw new ValueError(table.name, column, "is not a reference; choose a column that refers to other rows");
+  if (!inValues && type?.max !== 1) return byEach(column);
+  // Several values of a map can refer to one row, so a removed pair does not show that the reference is gone.
   const keysOf = (row: Row): Key[] => {
     const value = row[column];
     if (value instanceof Set) return Array.from(value, keyPart);

@@ -1,4 +1,5 @@
 /** Equality of column values without the schema; columns of one row compared with those of another. */
+import { isLarge, knownDifference } from "../value/difference.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Uuid } from "../value/uuid.ts";
 import type { Value } from "../value/value.ts";
@@ -10,6 +11,7 @@ import type { Value } from "../value/value.ts";
 export function sameValue(one: Value, other: Value): boolean {
   if (one === other) return true;
   if (typeof one !== "object" || typeof other !== "object") return false;
+  if (isLarge(one) && knownDifference(one, other) !== undefined) return false;
   if (one instanceof Map) return sameMap(one, other);
   if (one instanceof Set) return sameSet(one, other);
   return sameColumns(one as unknown as Row, other as unknown as Row, Object.keys(one));

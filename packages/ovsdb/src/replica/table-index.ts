@@ -75,6 +75,11 @@ export class TableIndex {
     return this.#live.has(normalKey(key));
   }
 
+  /** Returns the number of rows that have the key, without unpacking them. */
+  count(key: KeyLike): number {
+    return this.#live.count(normalKey(key));
+  }
+
   range(bounds: RangeBounds = {}): readonly Row[] {
     const { low, high } = readBounds(bounds);
     const keys =

@@ -102,7 +102,7 @@ export function valueSetOf<Element>(elements: Iterable<Element>): ValueSet<Eleme
 /** Returns a new map with these entries. The constructor cannot take them, because it would call `set`. */
 export function valueMapOf<Key, Element>(entries: ReadonlyMap<Key, Element>): ValueMap<Key, Element> {
   const map = new ValueMap<Key, Element>();
-  for (const key of entries.keys()) map.put(key, entries.get(key) as Element);
+  entries.forEach((element, key) => void map.put(key, element));
   return map;
 }
 

@@ -10,7 +10,8 @@ import { type AtomEncoder, atomEncoder, type Place, refuse, show } from "./atom-
 import { ProtocolError, ValueError } from "../error/index.ts";
 import { isJsonObject, type Json } from "../wire/json.ts";
 import { type ColumnSchema, type ColumnType, columnKind } from "../schema/schema.ts";
-import { EMPTY_MAP, EMPTY_SET, MAP_MARK_KEY, ValueMap, ValueSet, valueMapOf, valueSetOf } from "./collections.ts";
+import { EMPTY_MAP, EMPTY_SET, MAP_MARK_KEY, ValueMap, ValueSet, valueSetOf } from "./collections.ts";
+import { toggleElements, togglePairs } from "./difference.ts";
 import type { AtomValue, ColumnCodec, IntegerPolicy, Value } from "./value.ts";
 
 type Set_ = ReadonlySet<AtomValue>;
@@ -52,7 +53,8 @@ function codecOfKind(
       const elements = elementsDecoder(decodeKey);
       const defaultValue = type.min === 0 ? EMPTY_SET : valueSetOf([defaultKey]);
       const decode = (json: Json): Set_ => decodeSet(place, type, json, decodeKey, elements);
-      const applyDiff = (old: Value, diff: Json): Value => applySetDiff(place, type, old as Set_, decode(diff));
+      const applyDiff = (old: Value, diff: Json): Value =>
+        sized(place, type, toggleElements(old as Set_, decode(diff)));
       return { defaultValue, decode, encode, applyDiff, equal: (a, b) => equalSets(a as Set_, b as Set_) };
     }
     case "map": {
@@ -63,7 +65,7 @@ function codecOfKind(
         type.min === 0 ? EMPTY_MAP : new ValueMap<AtomValue, AtomValue>().put(defaultKey, defaultInner);
       const decode = (json: Json): Map_ => decodeMap(place, type, json, decodeKey, decodeValue);
       const applyDiff = (old: Value, diff: Json): Value =>
-        type.max === 1 ? decode(diff) : applyMapDiff(place, type, old as Map_, decode(diff));
+        type.max === 1 ? decode(diff) : sized(place, type, togglePairs(old as Map_, decode(diff)));
       return { defaultValue, decode, encode, applyDiff, equal: (a, b) => equalMaps(a as Map_, b as Map_) };
     }
   }
@@ -121,25 +123,8 @@ function mayRepeat(type: ColumnType): boolean {
 
 // ---- differences ---------------------------------------------------------------------------------------------------
 
-function applySetDiff(place: Place, type: ColumnType, old: Set_, diff: Set_): Set_ {
-  if (diff.size === 0) return old;
-  const result = valueSetOf(old);
-  for (const element of diff) if (!result.drop(element)) result.put(element);
-  return result.size === 0 ? sized(place, type, 0, EMPTY_SET) : sized(place, type, result.size, result);
-}
-
-function applyMapDiff(place: Place, type: ColumnType, old: Map_, diff: Map_): Map_ {
-  if (diff.size === 0) return old;
-  const result = valueMapOf(old);
-  for (const [key, value] of diff) {
-    // A pair that is there already means "remove"; values are never undefined, so one lookup is enough.
-    if (result.get(key) === value) result.drop(key);
-    else result.put(key, value);
-  }
-  return result.size === 0 ? sized(place, type, 0, EMPTY_MAP) : sized(place, type, result.size, result);
-}
-
-function sized<Collection>(place: Place, type: ColumnType, size: number, collection: Collection): Collection {
+function sized(place: Place, type: ColumnType, collection: Set_ | Map_): Set_ | Map_ {
+  const { size } = collection;
   if (size < type.min || size > type.max) {
     throw new ProtocolError(
       `${place.table}.${place.column}: an update from the server leaves an element count of ${size}, but the column allows ${type.min} to ${type.max}`,

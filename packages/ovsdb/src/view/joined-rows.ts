@@ -2,6 +2,7 @@
 import { sameValue } from "../replica/same-value.ts";
 import type { RowStep } from "../replica/table-store.ts";
 import { EMPTY_MAP, EMPTY_SET, RowKeyedMap, ValueMap, ValueSet } from "../value/collections.ts";
+import { asCollection, type Difference, differenceOf, isLarge, toggleElements } from "../value/difference.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Uuid } from "../value/uuid.ts";
 import type { Value } from "../value/value.ts";
@@ -22,8 +23,8 @@ type Join = {
   readonly link: Link;
   readonly key: JoinedRows | undefined;
   readonly value: JoinedRows | undefined;
-  /** During an update: the rows in which this column leads to a row that has changed. */
-  readonly stale: Set<Uuid>;
+  /** During an update: the rows in which this column has changed, each with the references that came, went or lead to a change. */
+  readonly stale: Map<Uuid, Set<Uuid>>;
 };
 
 /**
@@ -41,6 +42,8 @@ export class JoinedRows {
   /** Rows that have lost their last referrer. They stay until {@link sweep}, so that a row that moves keeps its object. */
   readonly #unused = new Set<Uuid>();
   readonly #isFront: boolean;
+  /** The rows that have changed in this update, until {@link sweep}. */
+  #steps = new Map<Uuid, RowStep>();
 
   /** Only the front has `admits`. */
   constructor(place: Place, read: ReadRow, admits?: (row: Row) => boolean) {
@@ -52,7 +55,7 @@ export class JoinedRows {
     };
     for (const link of place.links) {
       const [key, value] = [link.key, link.value].map((behind) => behind && new JoinedRows(behind, read));
-      this.#joins.set(link.column, { link, key, value, stale: new Set() });
+      this.#joins.set(link.column, { link, key, value, stale: new Map() });
     }
   }
 
@@ -68,9 +71,9 @@ export class JoinedRows {
       for (const behind of [key, value]) {
         if (behind === undefined) continue;
         for (const uuid of behind.update(changed).keys())
-          for (const referrer of behind.#entries.get(uuid)?.referrers ?? []) stale.add(referrer);
+          for (const referrer of behind.#entries.get(uuid)?.referrers ?? []) markStale(stale, referrer, [uuid]);
       }
-      for (const uuid of stale) due.add(uuid);
+      for (const uuid of stale.keys()) due.add(uuid);
     }
     const steps = new Map<Uuid, RowStep>();
     for (const uuid of due) {
@@ -82,6 +85,7 @@ export class JoinedRows {
       else this.#entries.set(uuid, entry);
     }
     for (const { stale } of this.#joins.values()) stale.clear();
+    this.#steps = steps;
     return steps;
   }
 
@@ -92,6 +96,7 @@ export class JoinedRows {
       this.#entries.delete(uuid);
     }
     this.#unused.clear();
+    this.#steps = new Map();
     for (const { key, value } of this.#joins.values()) {
       key?.sweep();
       value?.sweep();
@@ -102,24 +107,23 @@ export class JoinedRows {
     for (const [column, { key, value, stale }] of this.#joins) {
       const [before, after] = [entry.source?.[column], source?.[column]];
       if (sameValue(before, after)) continue;
-      if (key !== undefined) key.#repoint(uuid, keysOf(before), keysOf(after));
-      if (value !== undefined) value.#repoint(uuid, valuesOf(before), valuesOf(after));
-      if (entry.row !== undefined && source !== undefined) stale.add(uuid);
+      const keys = differenceOf<Uuid>(asCollection(before), asCollection(after));
+      if (key !== undefined) key.#repoint(uuid, keys);
+      if (value !== undefined) value.#repoint(uuid, differenceOf(valuesOf(before), valuesOf(after)));
+      if (entry.row !== undefined && source !== undefined) markStale(stale, uuid, [...keys.removed, ...keys.added]);
     }
     entry.source = source;
     entry.row = source && this.#build(source, entry.row);
   }
 
   /** Notes that a row of the place before this one refers to other rows now. */
-  #repoint(referrer: Uuid, before: ReadonlySet<Uuid>, after: ReadonlySet<Uuid>): void {
-    for (const uuid of before) {
-      if (after.has(uuid)) continue;
+  #repoint(referrer: Uuid, { removed, added }: Difference<Uuid>): void {
+    for (const uuid of removed) {
       const referrers = this.#entries.get(uuid)?.referrers;
       referrers?.delete(referrer);
       if (referrers?.size === 0) this.#unused.add(uuid);
     }
-    for (const uuid of after) {
-      if (before.has(uuid)) continue;
+    for (const uuid of added) {
       let entry = this.#entries.get(uuid);
       if (entry === undefined) {
         entry = { source: undefined, row: undefined, referrers: new Set() };
@@ -139,7 +143,7 @@ export class JoinedRows {
       const join = this.#joins.get(column);
       let value = source[column];
       if (join !== undefined) {
-        value = old === undefined || join.stale.has(source._uuid) ? (this.#follow(join, value) as Value) : old[column];
+        value = this.#join(join, source, old) as Value;
         if (value === undefined && join.link.isRequired) return undefined;
       }
       if (old !== undefined && sameValue(old[column], value)) value = old[column];
@@ -147,6 +151,34 @@ export class JoinedRows {
       row[column] = value;
     }
     return isSame ? old : (row as Row);
+  }
+
+  /** Returns a column with rows in place of its references. */
+  #join(join: Join, source: Row, old: Row | undefined): unknown {
+    const references = source[join.link.column];
+    if (old === undefined) return this.#follow(join, references);
+    const joined = old[join.link.column];
+    const touched = join.stale.get(source._uuid);
+    if (touched === undefined) return joined;
+    // A small set is made again, which keeps its order.
+    if (join.key !== undefined && joined instanceof Set && references instanceof Set && isLarge(joined))
+      return join.key.#replaceRows(joined, references, touched);
+    return this.#follow(join, references);
+  }
+
+  /** Returns a set of this place's rows in which those with the `touched` uuids are up to date. */
+  #replaceRows(old: ReadonlySet<unknown>, references: ReadonlySet<unknown>, touched: Iterable<Uuid>): unknown {
+    const toggled = new Set<Row>();
+    for (const uuid of touched) {
+      const present = this.#entries.get(uuid)?.row;
+      const earlier = this.#steps.has(uuid) ? this.#steps.get(uuid)?.before : present;
+      const before = old.has(earlier) ? earlier : undefined;
+      const after = references.has(uuid) ? present : undefined;
+      if (before === after) continue;
+      if (before !== undefined) toggled.add(before);
+      if (after !== undefined) toggled.add(after);
+    }
+    return toggleElements(old, toggled);
   }
 
   #follow(join: Join, references: Value): unknown {
@@ -168,10 +200,10 @@ export class JoinedRows {
   }
 }
 
-function keysOf(value: Value): ReadonlySet<Uuid> {
-  if (value === undefined) return EMPTY_SET;
-  if (value instanceof Set) return value;
-  return new Set(value instanceof Map ? value.keys() : [value]);
+function markStale(stale: Join["stale"], referrer: Uuid, references: readonly Uuid[]): void {
+  const touched = stale.get(referrer) ?? new Set();
+  for (const uuid of references) touched.add(uuid);
+  stale.set(referrer, touched);
 }
 
 function valuesOf(value: Value): ReadonlySet<Uuid> {
