@@ -8,6 +8,8 @@ import { isNamedUuid, isUuid, uuidOfRow } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
 import { type InsertOptions, type RowsTouched, TransactionBuilder } from "./builder.ts";
+import { isCostlyToSend, type LargeRead } from "./large-reads.ts";
+import { withDifferences } from "./large-writes.ts";
 import type { LaidOperation, OperationRole } from "./layout.ts";
 import { idOf, OwnWrites } from "./own-writes.ts";
 import { onlyRow, References } from "./references.ts";
@@ -164,8 +166,11 @@ export class EditBuilder extends TransactionBuilder {
   /**
    * Adds a `wait` with timeout 0 for everything that was read: it fails immediately if the server has other values.
    * With `mayBeCoarse`, one `wait` for a whole table can stand for many searches; see {@link isCoarse}.
+   *
+   * Returns the large values from the tables that pass `hasVersions`. They get no `wait` here, so the caller must verify them.
    */
-  verify(mayBeCoarse = true): void {
+  verify(mayBeCoarse = true, hasVersions: (table: ReadableTable) => boolean = () => false): LargeRead[] {
+    this.#sendDifferences();
     const scans = new Map<ReadableTable, Search[]>();
     for (const each of this.#searches.values()) {
       const { table, found, where, equal } = each;
@@ -176,11 +181,15 @@ export class EditBuilder extends TransactionBuilder {
       else if (scans.get(table)?.push(each) === undefined) scans.set(table, [each]);
     }
     for (const [table, searches] of scans) this.#verifyScans(table, searches, mayBeCoarse);
+    const largeReads: LargeRead[] = [];
     for (const { table, uuid, row, columns, isFound, meets } of this.#reads.values()) {
       if ((isFound && columns.size + meets.length === 0) || !this.#encoder.schema.tables.has(table.name)) continue;
       const where: Json[] = [["_uuid", "==", ["uuid", uuid]], ...meets];
       const names = ["_uuid"];
+      const large = [...columns].filter((column) => isCostlyToSend(row?.[column]) && hasVersions(table));
+      if (large.length > 0) largeReads.push({ table, row: row as Row, columns: large });
       for (const column of columns) {
+        if (large.includes(column)) continue;
         const range = this.#isReal(table.name, column) ? printedAlike(row?.[column]) : undefined;
         if (range === undefined) names.push(column);
         else where.push([column, ">=", range.min], [column, "<=", range.max]);
@@ -189,6 +198,16 @@ export class EditBuilder extends TransactionBuilder {
       const rows = seen.map((values) => this.#encoder.compareRow(table.name, values));
       this.#compare(table, { where, columns: names, rows });
     }
+    return largeReads;
+  }
+
+  #sendDifferences(): void {
+    const laid = withDifferences(this.operations, this.#encoder.schema, (table, uuid, column) => {
+      const read = this.#reads.get(`${table} ${uuid}`);
+      return read?.columns.has(column) === true ? read.row?.[column] : undefined;
+    });
+    // An operation can become two, but none is dropped.
+    for (const [position, operation] of laid.entries()) this.operations[position] = operation;
   }
 
   #verifyScans(table: ReadableTable, all: readonly Search[], mayBeCoarse: boolean): void {

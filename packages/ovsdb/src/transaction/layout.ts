@@ -5,6 +5,8 @@ import type { RowExpectation } from "./rows.ts";
 export type OperationRole =
   /** Asked for by the caller. */
   | "caller"
+  /** The part of the preceding update that is sent as a mutation. */
+  | "difference"
   /** A `wait` with timeout 0 that holds a value which was read (`verify` in the C client). */
   | "verify"
   /** A `wait` with timeout 0 that makes sure that an operation matches the rows which the client has counted. */
@@ -60,5 +62,6 @@ const RANK: Record<OperationRole, number> = {
   count: 3,
   expect: 3,
   caller: 3,
+  difference: 3,
   keep: 4,
 };

@@ -8,6 +8,7 @@ import { valueSetOf } from "../value/collections.ts";
 import { isNamedUuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
+import { canDiffer, isSameEncoded } from "./large-writes.ts";
 import { onlyRow } from "./references.ts";
 import type { InsertedRow } from "./symbols.ts";
 
@@ -150,8 +151,14 @@ export class OwnWrites {
     if (written !== undefined) return isPlain(written) && canonicalText(written) === canonicalText(json);
     const source = own?.inserted === undefined ? base : this.#encoder.defaultRow(table);
     if (source === undefined || !(column in source)) return false;
-    if (canonicalText(this.#encode(table, column, source[column])) !== canonicalText(json)) return false;
+    if (!this.#isSame(table, column, source[column], json)) return false;
     return own?.inserted === undefined ? "base" : true;
+  }
+
+  #isSame(table: string, column: string, value: Value, json: Json): boolean {
+    const { type } = columnOf(this.#encoder.table(table), column);
+    if (!canDiffer(value, type)) return canonicalText(this.#encode(table, column, value)) === canonicalText(json);
+    return isSameEncoded(value, json);
   }
 
   /** True if the transaction has written or deleted this row by its uuid. */

@@ -106,6 +106,12 @@ export function valueMapOf<Key, Element>(entries: ReadonlyMap<Key, Element>): Va
   return map;
 }
 
+/** Returns whether the elements, or the keys and values, are strings. Uuids are strings, but the rows in a view are not. */
+export function holdsStrings(collection: ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>): boolean {
+  const [first] = collection.entries();
+  return first === undefined || first.every((part) => typeof part === "string");
+}
+
 /** A copy of an empty map loses nothing. */
 function unmarked<Given extends object>(map: Given): Given {
   Reflect.deleteProperty(map, MAP_MARK_KEY);

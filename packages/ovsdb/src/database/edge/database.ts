@@ -90,6 +90,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
       driver: this.#driver,
       calls: this.#calls,
       closing: this.#closing.signal,
+      isLive: (table) => this.#replicas.isLive(table),
       schema: () => this.#schemaNow(),
       unavailable: () => this.#unavailable(),
       open: async (others) => (await openDatabase(this.name, others)).#host,

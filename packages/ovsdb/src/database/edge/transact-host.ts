@@ -20,6 +20,7 @@ export type ClientParts = {
   readonly driver: SessionDriver;
   readonly calls: Calls;
   readonly closing: AbortSignal;
+  readonly isLive: TransactHost["isLive"];
   schema(): CurrentSchema;
   /** The error of a call that finds no server. */
   unavailable(): UnavailableError;
@@ -51,6 +52,7 @@ export function newTransactHost(parts: ClientParts): TransactHost {
     call: (method, params, timeoutMs, callOptions) => calls.start(method, params, timeoutMs, callOptions),
     sentOn: () => driver.sentOn,
     unavailable: () => (driver.state.status.state === "ready" ? undefined : parts.unavailable()),
+    isLive: parts.isLive,
     usesLeader: () => driver.state.options.server === "leader",
     isOnLeader: () => driver.isOnLeader,
     withLeader: (signal, ask) => (!closing.aborted && host.usesLeader() ? ask(host) : leader.use(signal, ask)),

@@ -95,6 +95,12 @@ export class Replicas {
     return this.#held.get(id)?.host;
   }
 
+  /** Returns whether a table belongs to one of these replicas, and that replica follows the server now. */
+  isLive(table: { readonly name: string }): boolean {
+    const replicas = this.#held.values().map(({ host }) => host.replica);
+    return replicas.some((replica) => replica.tables.get(table.name) === table && replica.freshness === "live");
+  }
+
   /** Returns the request of each monitor for the present schema of the server. */
   requests(changed: boolean): Map<number, MonitoredTables> {
     const requests = new Map<number, MonitoredTables>();

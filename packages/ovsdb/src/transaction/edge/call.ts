@@ -19,6 +19,7 @@ export class Call {
   readonly #deadlineMs: number;
   #ticket: Ticket | undefined;
   #isAside = false;
+  #holdsTurn = false;
 
   constructor(host: TransactHost, options: TransactOptions, onSent?: OnSent) {
     this.host = host;
@@ -56,11 +57,22 @@ export class Call {
     try {
       if (ticket.ready !== undefined) await this.waitFor(ticket.ready, "writes");
       const result = write();
-      if (this.mode === "plain" && turn !== "alone") ticket.pass();
+      if (this.mode === "plain" && turn !== "alone" && !this.#holdsTurn) ticket.pass();
       return await result;
     } finally {
       ticket.end();
     }
+  }
+
+  /**
+   * For a write with several requests: keeps the later writes waiting until the returned function is called. Call it before
+   * the first `await` of the write.
+   */
+  holdTurn(): () => void {
+    this.#holdsTurn = true;
+    return () => {
+      if (this.mode === "plain") this.#ticket?.pass();
+    };
   }
 
   /** Returns a promise for the end of the earlier writes, or undefined if they have ended. */

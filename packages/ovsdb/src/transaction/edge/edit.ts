@@ -6,9 +6,9 @@ import { EditBuilder } from "../edit-builder.ts";
 import { type Answered, answered } from "../symbols.ts";
 import { type Place, placesWritten } from "../written.ts";
 import type { Call } from "./call.ts";
+import { commitEdit } from "./commit-edit.ts";
 import { Turn } from "./edit-queue.ts";
 import type { TransactHost, TransactOptions } from "./host.ts";
-import { commit } from "./transact.ts";
 
 export type EditOptions = TransactOptions & {
   /**
@@ -84,10 +84,10 @@ async function editUntilCommitted<T>(
       continue;
     }
     countOwnCommits ??= commitsFromNow(host, attempts > 1 ? builder.placesRead() : []);
-    builder.verify(coarseTries < COARSE_TRIES);
+    const largeReads = builder.verify(coarseTries < COARSE_TRIES, (table) => host.isLive(table));
     builder.close(value);
     try {
-      const answer = await commit(call, builder, value);
+      const answer = await commitEdit(call, builder, value, largeReads);
       host.edits.noteCommit(placesWritten(builder.operations));
       return answer;
     } catch (error) {

@@ -74,6 +74,8 @@ export interface TransactHost {
   keyPlace(): KeyPlace | undefined;
   /** Why no server can be used now; undefined if one can. */
   unavailable(): UnavailableError | undefined;
+  /** Whether this is a table of one of this client's replicas, and follows the server now. */
+  isLive(table: { readonly name: string }): boolean;
   /** Whether this client uses only the leader. */
   usesLeader(): boolean;
   /** Whether the server in use reports that it is the leader. */

@@ -46,8 +46,13 @@ export function buildTransaction<T>(
   return { builder, value };
 }
 
-/** Sends what a closed builder holds. */
-export async function commit<T>(call: Call, builder: TransactionBuilder, value: T): Promise<Answered<T>> {
+/** Sends what a closed builder holds, and these further verifications. */
+export async function commit<T>(
+  call: Call,
+  builder: TransactionBuilder,
+  value: T,
+  waits: readonly LaidOperation[] = [],
+): Promise<Answered<T>> {
   const { host, options } = call;
   const hasWork = builder.operations.some(
     ({ op, role }) => role === "verify" || (role === "caller" && op !== "comment"),
@@ -58,7 +63,7 @@ export async function commit<T>(call: Call, builder: TransactionBuilder, value: 
   if (survival !== undefined) answered(value, ({ operation }) => returned.add(operation.id));
   const dryRun = options.dryRun === true;
   const isGuarded = options.once !== false && !dryRun;
-  const laid = inWireOrder(builder.operations);
+  const laid = inWireOrder(builder.operations.concat(waits));
   const rows = survival?.plan(returned);
   const isCounted = laid.some(needsCount);
   // Nothing was committed before a repetition.
