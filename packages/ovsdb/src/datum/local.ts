@@ -2,6 +2,7 @@
 import type { Atom, BaseType, ColumnType, TableSchema } from "../schema/schema.ts";
 import { columnOf } from "../operation/condition.ts";
 import { canonicalInteger, encodeAtom } from "../value/atom.ts";
+import { holdsStrings } from "../value/collections.ts";
 import { isUuid, uuidOfRow } from "../value/uuid.ts";
 import type { Value } from "../value/value.ts";
 import type { Json } from "../wire/json.ts";
@@ -18,9 +19,19 @@ export function matcherOf(
     const [column, name, json] = clause as readonly [string, ClauseFunction, Json];
     const { type } = columnOf(table, column);
     const argument = fromJson(json, type);
-    return (row: Readonly<Record<string, Value>>) => meetsClause(fromValue(row[column], type), name, argument);
+    return (row: Readonly<Record<string, Value>>) => valueMeets(row[column], type, name, argument);
   });
   return (row) => tests.every((test) => test(row));
+}
+
+function valueMeets(value: Value, type: ColumnType, name: ClauseFunction, argument: Datum): boolean {
+  const canLookUp = (value instanceof Set || value instanceof Map) && holdsStrings(value);
+  if (!canLookUp || (name !== "includes" && name !== "excludes"))
+    return meetsClause(fromValue(value, type), name, argument);
+  // This avoids sorting the whole value.
+  const has = (key: Atom, at: number): boolean =>
+    value instanceof Map ? value.get(key) === argument.values?.[at] : value.has(key);
+  return name === "includes" ? argument.keys.every(has) : !argument.keys.some(has);
 }
 
 /** Returns whether the encoded value of a column meets a clause on that column. */

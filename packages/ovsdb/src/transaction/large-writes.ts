@@ -5,6 +5,7 @@
 import type { ColumnType, DatabaseSchema } from "../schema/schema.ts";
 import { holdsStrings } from "../value/collections.ts";
 import { type Collection, isLarge } from "../value/difference.ts";
+import { membersOf, textOf } from "../value/encoded-members.ts";
 import type { Value } from "../value/value.ts";
 import type { Json, JsonObject } from "../wire/json.ts";
 import type { LaidOperation } from "./layout.ts";
@@ -109,14 +110,8 @@ function encodedDifference(
 
 /** Returns the key of an encoded element or pair, if the collection has that element or pair. */
 function keyIn(collection: Collection<string>, member: Json): string | undefined {
-  const atom = collection instanceof Map ? (member as readonly Json[])[0] : member;
-  // The name of an inserted row equals no uuid.
-  const key = (Array.isArray(atom) ? atom[1] : atom) as string;
+  const key = textOf(collection instanceof Map ? ((member as readonly Json[])[0] as Json) : member);
   const isThere =
     collection instanceof Map ? collection.get(key) === (member as readonly Json[])[1] : collection.has(key);
   return isThere ? key : undefined;
-}
-
-function membersOf(json: Json): readonly Json[] {
-  return Array.isArray(json) && (json[0] === "set" || json[0] === "map") ? (json[1] as readonly Json[]) : [json];
 }

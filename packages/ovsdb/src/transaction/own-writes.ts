@@ -5,6 +5,7 @@ import { columnOf } from "../operation/condition.ts";
 import type { TableSchema } from "../schema/schema.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
 import { valueSetOf } from "../value/collections.ts";
+import { membersOf } from "../value/encoded-members.ts";
 import { isNamedUuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
@@ -238,8 +239,7 @@ export class OwnWrites {
       for (const { rows } of this.#tables.values()) if (rows.get(name)?.inserted) return rows.get(name)?.inserted;
       return { namedUuid: name };
     };
-    const members =
-      Array.isArray(json) && (json[0] === "set" || json[0] === "map") ? (json[1] as readonly Json[]) : [json];
+    const members = membersOf(json);
     const kind = this.#encoder.columnKind(table, column);
     if (kind === "set") return valueSetOf(members.map(atom));
     if (kind === "map")
@@ -289,9 +289,7 @@ function unclear(table: string, column: string): ValueError {
  * prints.
  */
 function canonicalText(json: Json): string {
-  const isCollection = Array.isArray(json) && (json[0] === "set" || json[0] === "map");
-  const members = isCollection ? (json[1] as readonly Json[]) : [json];
-  const texts = members.map((member) =>
+  const texts = membersOf(json).map((member) =>
     typeof member === "number" && !Number.isInteger(member) ? member.toPrecision(15) : stringifyJson(member),
   );
   return texts.sort().join();

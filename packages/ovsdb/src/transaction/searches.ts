@@ -5,7 +5,8 @@
 import { matcherOf } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
-import type { TableSchema } from "../schema/schema.ts";
+import type { ColumnType, TableSchema } from "../schema/schema.ts";
+import { membersOf, textOf } from "../value/encoded-members.ts";
 import type { Row } from "../value/row-codec.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 
@@ -15,8 +16,10 @@ export interface ReadableTable extends Iterable<Row> {
   readonly columns: readonly string[];
   readonly size: number;
   get(uuid: string): Row | undefined;
-  index(definition: { readonly columns: readonly string[] }): { get(key: never): readonly Row[] };
+  index(definition: IndexOver): { get(key: never): readonly Row[]; count(key: never): number };
 }
+
+type IndexOver = { readonly columns: readonly string[] } | { readonly each: string } | { readonly pairs: string };
 
 export type Clause = readonly [column: string, relation: string, argument: Json];
 
@@ -59,21 +62,47 @@ export function search(encoder: OperationEncoder, table: ReadableTable, conditio
   for (const column of condition.columns)
     if (column !== "_uuid" && !table.columns.includes(column))
       throw new ValueError(table.name, column, "is not replicated; add it to the columns of the replica");
-  const lookUp = lookUpOf(encoder, table, condition.equal);
+  const lookUp = lookUpOf(encoder, table, condition);
   const meets = matcherOf(encoder.table(table.name), condition.others);
   const find = condition.others.length === 0 ? lookUp : () => lookUp().filter(meets);
   return { ...condition, table, find, found: find() };
 }
 
-function lookUpOf(encoder: OperationEncoder, table: ReadableTable, equal: JsonObject): () => readonly Row[] {
+function lookUpOf(encoder: OperationEncoder, table: ReadableTable, { equal, others }: Condition): () => readonly Row[] {
   const columns = Object.keys(equal);
-  if (columns.length === 0) return () => [...table];
+  if (columns.length === 0) return lookUpByMember(encoder.table(table.name), table, others) ?? (() => [...table]);
   // No row of the replica refers to a row that this transaction inserts.
   if (stringifyJson(equal).includes('["named-uuid",')) return () => [];
   const decoded = encoder.decodeRow(table.name, equal);
   const key = columns.length === 1 ? decoded[columns[0] as string] : columns.map((column) => decoded[column]);
   const index = table.index({ columns });
   return () => index.get(key as never);
+}
+
+/** Looks up the rows that have the rarest of the elements and pairs that `includes` requires. Undefined if there is none. */
+function lookUpByMember(
+  schema: TableSchema,
+  table: ReadableTable,
+  clauses: Condition["others"],
+): (() => readonly Row[]) | undefined {
+  const wanted = clauses.flatMap((clause) => {
+    if (typeof clause === "boolean" || clause[1] !== "includes") return [];
+    const [column, , argument] = clause;
+    const type = schema.columns.get(column)?.type;
+    if (type === undefined || !isCollectionOfStrings(type)) return [];
+    const isMap = type.value !== undefined;
+    const index = table.index(isMap ? { pairs: column } : { each: column });
+    return membersOf(argument).map((member) => {
+      const key = (isMap ? (member as readonly Json[]).map(textOf) : textOf(member)) as never;
+      return { index, key, count: index.count(key) };
+    });
+  });
+  const [rarest] = wanted.sort((one, other) => one.count - other.count);
+  return rarest && (() => rarest.index.get(rarest.key));
+}
+
+function isCollectionOfStrings({ key, value, max }: ColumnType): boolean {
+  return max > 1 && [key, value ?? key].every(({ type }) => type === "string" || type === "uuid");
 }
 
 /** Returns whether other rows meet the condition now, or these rows have changed. */
