@@ -70,6 +70,11 @@ export class Inventory {
   readonly shapes: ReadonlyMap<string, Shape>;
   /** The row of NB_Global. A new database has none. */
   global: Stored | undefined;
+  /**
+   * They are called with each row before and after it changes, and with each row that gets or loses a referrer, or whose referrer
+   * gets another key or owner.
+   */
+  readonly observers: Set<(row: Stored) => void> = new Set();
   readonly #rows = new Map<string, Stored>();
   readonly #byKey = new Map<Shape, Map<string, Stored[]>>();
   readonly #byWriter: Index = new Map();
@@ -121,6 +126,7 @@ export class Inventory {
       const shape = this.shapes.get(table);
       if (shape === undefined) continue;
       const stored = this.#rows.get(uuid) ?? newStored(shape, uuid);
+      this.#notify(stored);
       changed.push([stored, stored.row, row ?? {}]);
       stored.row = row ?? {};
       if (row === undefined) this.#rows.delete(uuid);
@@ -133,9 +139,14 @@ export class Inventory {
       for (const column of stored.shape.links)
         if (before[column.name] !== after[column.name]) this.#relink(stored, column, before, after);
     }
+    for (const [stored] of changed) this.#notify(stored);
     if (!changed.some(([{ shape }]) => shape.name === GLOBAL)) return;
     for (const shape of this.shapes.values())
       if (!shape.columns.has("external_ids")) for (const stored of this.rowsOf(shape)) this.#index(stored);
+  }
+
+  #notify(row: Stored | undefined): void {
+    if (row !== undefined) for (const observe of this.observers) observe(row);
   }
 
   #relink(from: Stored, column: Column, before: Values, after: Values): void {
@@ -144,6 +155,7 @@ export class Inventory {
     for (const uuid of [...removed, ...added]) {
       const target = this.#rows.get(uuid);
       if (target === undefined) continue;
+      this.#notify(target);
       if (column.kind === "children") settle(target, undefined);
       if (now.has(uuid)) target.referrers.push({ from, column });
       else target.referrers = target.referrers.filter((link) => link.from !== from || link.column !== column);
@@ -174,8 +186,11 @@ export class Inventory {
     stored.mentions = mentionsOf(shape, row);
     for (const name of stored.mentions) add(this.#byMention, name, stored);
     this.#forgetAdditions(stored);
-    if (owner !== stored.owner || key !== stored.key)
-      for (const { from } of stored.referrers) this.#forgetAdditions(from);
+    if (owner === stored.owner && key === stored.key) return;
+    for (const { from } of stored.referrers) this.#forgetAdditions(from);
+    if (this.observers.size === 0) return;
+    for (const { name } of shape.links)
+      for (const target of elementsOf(row[name])) this.#notify(this.#rows.get(target));
   }
 
   #forgetAdditions(stored: Stored): void {

@@ -14,8 +14,8 @@ import { GLOBAL } from "./tables.ts";
 import { validate } from "./validate.ts";
 import { validateMatches } from "./validate-matches.ts";
 
-/** `drafts` is valid until the inventory changes. */
-export type Planned = Lists & { readonly drafts: Drafts };
+/** `drafts` and `matching` are valid until the inventory changes. */
+export type Planned = Lists & { readonly drafts: Drafts; readonly matching: Matching };
 
 /** @throws DesiredStateError */
 export function makePlan(
@@ -51,7 +51,7 @@ export function makePlan(
   checkMoves(planning);
   validate(planning);
   validateMatches(planning);
-  return { drafts, ...describe(planning, strangers) };
+  return { drafts, matching, ...describe(planning, strangers) };
 }
 
 function match(inventory: Inventory, desired: unknown, options: MatchOptions): Matching {

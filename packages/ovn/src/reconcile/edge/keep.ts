@@ -5,7 +5,9 @@ import { argumentError } from "@ovnha/client/internal";
 import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 import { checkSafetyOptions } from "@ovnha/client/util/safety-options";
 import type { DesiredState } from "../desired.ts";
+import { Footprint } from "../footprint.ts";
 import type { OtherParties, Reconciliation } from "../plan.ts";
+import type { Planned } from "../planner.ts";
 import type { Reconciler } from "./reconciler.ts";
 
 export type KeepStateOptions = {
@@ -117,13 +119,19 @@ export class KeepLoop implements KeptState {
       this.#lock = await this.#reconciler.database.lock(this.#options.lock, { signal });
       this.#lock.signal.addEventListener("abort", () => this.refresh());
     }
-    const { version } = replica;
+    const { missing } = replica;
     const desired = await this.#desired();
-    const done = await this.#reconciler.apply({ desired, isPartial: false }, { signal, lock: this.#lock });
+    using footprints = new DisposableStack();
+    let footprint: Footprint | undefined;
+    const onPlan = (planned: Planned): void => {
+      footprint = footprints.use(new Footprint(planned));
+    };
+    const done = await this.#reconciler.apply({ desired, isPartial: false, onPlan }, { signal, lock: this.#lock });
     if (!done.isEmpty) this.#options.onChange?.(done);
     const wake = this.#wake.signal;
+    // `missing` is a new array after each change of the server's schema.
     await replica
-      .until(() => replica.version !== version, { signal: wake })
+      .until(() => footprint?.isOutdated === true || replica.missing !== missing, { signal: wake })
       .catch((error: unknown) => {
         if (!wake.aborted) throw error;
       });

@@ -51,8 +51,14 @@ const WAIT_MS = 60_000;
 /** The server refuses a transaction with these codes if another writer was faster. */
 const BEATEN: readonly string[] = ["TIMED_OUT", "CONSTRAINT", "REFERENTIAL", "CONFLICT"];
 
-/** `approved`: commits only if the plan has these changes, and no other effects. */
-type Task = { readonly desired: unknown; readonly isPartial: boolean; readonly approved?: Omit<Lists, "strangers"> };
+type Task = {
+  readonly desired: unknown;
+  readonly isPartial: boolean;
+  /** Commits only if the plan has these changes, and no other effects. */
+  readonly approved?: Omit<Lists, "strangers">;
+  /** Is called with the plan of each attempt, before the inventory changes again. */
+  readonly onPlan?: (planned: Planned) => void;
+};
 
 export class Reconciler {
   readonly database: Database;
@@ -116,19 +122,30 @@ export class Reconciler {
     const where = { anyOf: [...names].map((name) => ["name", "==", name] as const) };
     const table = "Logical_Switch_Port";
     await using replica = await this.database.replicate({ [table]: { columns: ["name", "up"], where } }, left());
-    const pending = (): string[] => {
-      const states = new Map([...replica.table(table)].map((row) => [row["name"], row["up"]]));
-      const missing = [...names].find((name) => !states.has(name));
-      if (missing === undefined) return [...names].filter((name) => states.get(name) !== true);
-      throw new ValueError(table, "name", `no port is named ${JSON.stringify(missing)}; create it first`);
+    const rows = replica.table(table);
+    const byName = rows.index({ column: "name", unique: true });
+    const pending = new Set(names);
+    // A port can go down again, so every changed name is checked.
+    const unchecked = new Set(names);
+    rows.on("change", (row, { old }) => {
+      for (const name of [row["name"], old?.["name"]]) if (names.has(name as string)) unchecked.add(name as string);
+    });
+    const areAllUp = (): boolean => {
+      for (const name of unchecked) {
+        const port = byName.get(name);
+        if (port === undefined)
+          throw new ValueError(table, "name", `no port is named ${JSON.stringify(name)}; create it first`);
+        if (port["up"] === true) pending.delete(name);
+        else pending.add(name);
+      }
+      unchecked.clear();
+      return pending.size === 0;
     };
-    await replica
-      .until(() => pending().length === 0, left())
-      .catch((cause: unknown) => {
-        if (!(cause instanceof TimeoutError)) throw cause;
-        const remedy = "check that ovn-northd is running, and that a chassis has an interface for each port";
-        throw new TimeoutError(`these ports are not up: ${pending().slice(0, 10).join(", ")}; ${remedy}`, { cause });
-      });
+    await replica.until(areAllUp, left()).catch((cause: unknown) => {
+      if (!(cause instanceof TimeoutError)) throw cause;
+      const remedy = "check that ovn-northd is running, and that a chassis has an interface for each port";
+      throw new TimeoutError(`these ports are not up: ${[...pending].slice(0, 10).join(", ")}; ${remedy}`, { cause });
+    });
   }
 
   /** Returns the replica of the managed tables, when it has all that the server had at the time of the call. */
@@ -207,6 +224,7 @@ export class Reconciler {
       let report: Report | undefined;
       try {
         const planned = this.#plan(await this.synced(left), task);
+        task.onPlan?.(planned);
         report = reportOf(planned);
         if (task.approved !== undefined && !isApproved(task.approved, report))
           throw new StalePlanError(this.#offer(task.desired, planned));
@@ -269,7 +287,8 @@ export class Reconciler {
   }
 }
 
-function reportOf({ drafts, ...lists }: Planned): Report {
+function reportOf({ drafts, changes, effects, strangers }: Planned): Report {
+  const lists = { changes, effects, strangers };
   const report = { ...lists, isEmpty: !drafts.hasWrites };
   return Object.defineProperty(report, "toString", { value: () => formatPlan(lists) });
 }
