@@ -20,6 +20,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   writes: 360,
   edits: 90,
   reconcile: 240,
+  "large-rows-client": 900,
   failover: 240,
   hostile: 540,
   observe: 90,
