@@ -205,7 +205,7 @@ class Search {
     for (const port of this.#foreignIn(parent, "ports")) {
       for (const text of elementsOf(port.row["addresses"])) {
         const mac = macOfPortAddress(text);
-        if (mac !== undefined) byMac.set(mac, [...(byMac.get(mac) ?? []), port]);
+        if (mac !== undefined) byMac.getOrInsertComputed(mac, () => []).push(port);
       }
     }
     return byMac;

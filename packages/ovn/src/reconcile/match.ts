@@ -277,7 +277,7 @@ export class Matching {
       // If an own row is in two parents, the first one keeps it, and the second one gets a new row.
       if (child === undefined || (child.owner === this.owner && this.byStored.has(child))) continue;
       const key = keyOfChild(child);
-      byKey.set(key, [...(byKey.get(key) ?? []), child]);
+      byKey.getOrInsertComputed(key, () => []).push(child);
     }
     return byKey;
   }
