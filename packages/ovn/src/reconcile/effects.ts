@@ -28,8 +28,6 @@ class Search {
   readonly #planning: Planning;
   readonly #visited = new Set<Target>();
   readonly #left = new Set<Target>();
-  /** By switch, the ports of others with each MAC address. */
-  readonly #macs = new Map<Stored, Map<string, Stored[]>>();
   #cause!: Target;
 
   constructor(planning: Planning) {
@@ -188,27 +186,13 @@ class Search {
   /** Of two ports in a switch with one MAC address, only one gets the packets. */
   #reportSameMacs(port: Target): void {
     if (port.shape.name !== "Logical_Switch_Port") return;
+    const { matching, drafts } = this.#planning;
     for (const parent of this.#parents(port).filter(isStored)) {
-      const byMac = this.#foreignMacs(parent);
-      if (byMac.size === 0) continue;
       const before = elementsOf(isStored(port) ? port.row["addresses"] : undefined);
-      for (const text of [...before, ...this.#planning.drafts.entriesAfter(port, "addresses").keys()])
-        for (const other of byMac.get(macOfPortAddress(text as string) ?? "") ?? []) this.#report(other);
+      for (const text of [...before, ...drafts.entriesAfter(port, "addresses").keys()])
+        for (const other of matching.inventory.portsWith(parent, macOfPortAddress(text as string) ?? ""))
+          if (!this.#isOwn(other)) this.#report(other);
     }
-  }
-
-  #foreignMacs(parent: Stored): Map<string, Stored[]> {
-    const known = this.#macs.get(parent);
-    if (known !== undefined) return known;
-    const byMac = new Map<string, Stored[]>();
-    this.#macs.set(parent, byMac);
-    for (const port of this.#foreignIn(parent, "ports")) {
-      for (const text of elementsOf(port.row["addresses"])) {
-        const mac = macOfPortAddress(text);
-        if (mac !== undefined) byMac.getOrInsertComputed(mac, () => []).push(port);
-      }
-    }
-    return byMac;
   }
 
   /** Reports the rules and load balancers of others in an own row whose ports change. */

@@ -3,6 +3,7 @@ import type { DatabaseSchema } from "@ovnha/client/core";
 import { differenceOf } from "@ovnha/client/internal/core";
 import { type Claim, claimsOf, KEY_MARK, type Marks, OWNER_MARK, ROW_MARK, readRowMark } from "./marks.ts";
 import { mentionsOf } from "./mentions.ts";
+import { PortAddresses } from "./port-addresses.ts";
 import { type Column, keyOf, type Shape, shapesOf } from "./shape.ts";
 import { GLOBAL } from "./tables.ts";
 
@@ -26,6 +27,8 @@ export type Stored = {
   mentions: readonly string[];
   /** Is computed when needed, and forgotten when the row changes, or the owner or key of a row in it. */
   additions: readonly Addition[] | undefined;
+  /** Of a switch. It is made when it is first needed, and follows the ports from then on. */
+  portAddresses: PortAddresses<Stored> | undefined;
 };
 /** A map key, set element, reference or child that the owner of a row has not put there. */
 export type Addition = {
@@ -119,6 +122,18 @@ export class Inventory {
     return rows;
   }
 
+  /** Returns the ports of a switch that have a MAC or IP address, as addresses.ts spells it. */
+  portsWith(holder: Stored, address: string): Iterable<Stored> {
+    if (holder.portAddresses === undefined) {
+      holder.portAddresses = new PortAddresses();
+      for (const uuid of elementsOf(holder.row["ports"])) {
+        const port = this.#rows.get(uuid);
+        if (port !== undefined) holder.portAddresses.set(port);
+      }
+    }
+    return holder.portAddresses.get(address);
+  }
+
   /** Takes the changes of whole transactions. */
   update(updates: Iterable<RowUpdate>): void {
     const changed: [Stored, Values, Values][] = [];
@@ -136,6 +151,8 @@ export class Inventory {
     // Links and keys need the other rows of the same transaction.
     for (const [stored, before, after] of changed) {
       this.#index(stored);
+      if (before["addresses"] !== after["addresses"])
+        for (const link of stored.referrers) followAddresses(link, stored, this.#rows.has(stored.uuid));
       for (const column of stored.shape.links)
         if (before[column.name] !== after[column.name]) this.#relink(stored, column, before, after);
     }
@@ -157,6 +174,7 @@ export class Inventory {
       if (target === undefined) continue;
       this.#notify(target);
       if (column.kind === "children") settle(target, undefined);
+      followAddresses({ from, column }, target, now.has(uuid));
       if (now.has(uuid)) target.referrers.push({ from, column });
       else target.referrers = target.referrers.filter((link) => link.from !== from || link.column !== column);
     }
@@ -199,6 +217,12 @@ export class Inventory {
   }
 }
 
+function followAddresses({ from, column }: Link, port: Stored, isThere: boolean): void {
+  if (column.name !== "ports") return;
+  if (isThere) from.portAddresses?.set(port);
+  else from.portAddresses?.delete(port);
+}
+
 type Index = Map<string, Set<Stored>>;
 
 function add(index: Index, key: string, stored: Stored): void {
@@ -224,6 +248,7 @@ function newStored(shape: Shape, uuid: string): Stored {
     positions: undefined,
     mentions: NONE,
     additions: undefined,
+    portAddresses: undefined,
   };
 }
 

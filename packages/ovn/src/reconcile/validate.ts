@@ -37,9 +37,9 @@ export function validate(planning: Planning): void {
   }
   for (const [parent, columns] of arrivals) {
     for (const [column, rows] of columns) {
-      const siblings = (): Target[] => drafts.rowsAfter(targetOf(parent), column.name);
-      if (column.target === "Logical_Switch_Port") checkIps(planning, rows, siblings());
-      else if (rows[0]?.shape.entry.spellings !== undefined) checkSpellings(planning, rows, siblings());
+      if (column.target === "Logical_Switch_Port") checkIps(planning, rows, targetOf(parent), column);
+      else if (rows[0]?.shape.entry.spellings !== undefined)
+        checkSpellings(planning, rows, drafts.rowsAfter(targetOf(parent), column.name));
     }
   }
 }
@@ -83,27 +83,25 @@ function checkName(matching: Matching, wanted: Wanted, row: Subject): void {
     );
 }
 
-/** A replica replaces a set when it changes, so a set has the same addresses as long as it exists. */
-const IPS = new WeakMap<object, readonly string[]>();
-
 function ipsOf(drafts: Drafts, port: Target): readonly string[] {
-  const unchanged = isStored(port) && !drafts.all.has(port) ? (port.row["addresses"] as object) : undefined;
-  const known = unchanged && IPS.get(unchanged);
-  if (known !== undefined) return known;
-  const ips = [...drafts.entriesAfter(port, "addresses").keys()].flatMap((text) => ipsOfPortAddress(text as string));
-  if (unchanged !== undefined) IPS.set(unchanged, ips);
-  return ips;
+  return [...drafts.entriesAfter(port, "addresses").keys()].flatMap((text) => ipsOfPortAddress(text as string));
 }
 
-function checkIps({ matching, drafts }: Planning, arrivals: readonly Wanted[], ports: readonly Target[]): void {
+function checkIps({ matching, drafts }: Planning, arrivals: readonly Wanted[], holder: Target, column: Column): void {
   const claims = new Map<string, Wanted>();
   for (const wanted of arrivals) {
-    const { stored, parent, column } = wanted;
-    const wasThere = stored?.referrers.some((link) => link.from === parent?.stored && link.column === column);
+    const { stored } = wanted;
+    const wasThere = stored?.referrers.some((link) => link.from === holder && link.column === column);
     const old = wasThere ? [...elementsOf(stored?.row["addresses"])].flatMap(ipsOfPortAddress) : [];
     for (const ip of ipsOf(drafts, targetOf(wanted))) if (!old.includes(ip)) claims.set(ip, wanted);
   }
-  for (const port of claims.size === 0 ? [] : ports) {
+  // Any other port of the switch has a claimed address after the plan only if it has it now.
+  const ports = new Set(arrivals.map(targetOf));
+  if (isStored(holder))
+    for (const ip of claims.keys()) for (const port of matching.inventory.portsWith(holder, ip)) ports.add(port);
+  const removed = drafts.all.get(holder)?.edits.get(column)?.removed;
+  for (const port of ports) {
+    if (removed?.has(port) === true) continue;
     for (const ip of ipsOf(drafts, port)) {
       const wanted = claims.get(ip);
       if (wanted !== undefined && targetOf(wanted) !== port)
