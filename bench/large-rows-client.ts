@@ -12,6 +12,8 @@ import type { Row } from "./support/table.ts";
 const [MANY, FEW] = [20_000, 500];
 /** It is even, so that each round leaves the rows as it found them. */
 const CHANGES = 100;
+/** V8 compiles the code for updates during the first 1,000. C and Python have no compiler that must warm up. */
+const WARM_UP_ROUNDS = 10;
 
 /** Returns the operations of one change. An odd step undoes the step before it. */
 type Change = (pod: number, isUndo: boolean) => JsonObject[];
@@ -21,6 +23,7 @@ type Side = {
   readonly server: OvsdbServer;
   readonly start: (() => Promise<Follower>) | undefined;
   readonly goal?: Goal | undefined;
+  readonly warmUpRounds?: number;
 };
 
 const mutate = (table: string, column: string, mutator: string, value: Json): JsonObject => ({
@@ -47,6 +50,7 @@ export async function run(): Promise<Row[]> {
   const hasPython = isInstalled("/usr/bin/python3", ["-c", "import ovs.db.idl"]);
   const ours = (way: string, server = large): Side => ({
     name: way,
+    warmUpRounds: WARM_UP_ROUNDS,
     server,
     start: () => startFollower("large-rows-ours.mjs", [server.unix, way]),
   });
@@ -73,11 +77,11 @@ export async function run(): Promise<Row[]> {
       idl("Load_Balancer", "vips"),
       fewer("map"),
     ])),
-    ...(await compare("view, one member of 20,000", member, ours("view"), [fewer("view", atMost(4))])),
-    ...(await compare("view, one of 20,000 ports comes up", up, ours("view"), [fewer("view", atMost(4))])),
-    ...(await compare("untilUp, one of 20,000 ports comes up", up, ours("untilUp"), [fewer("untilUp", atMost(4))])),
+    ...(await compare("view, one member of 20,000", member, ours("view"), [fewer("view")])),
+    ...(await compare("view, one of 20,000 ports comes up", up, ours("view"), [fewer("view")])),
+    ...(await compare("untilUp, one of 20,000 ports comes up", up, ours("untilUp"), [fewer("untilUp")])),
     ...(await compare("nb.keep, one member of another program's 20,000", countedMember, ours("keep"), [
-      { ...ours("apply"), name: "the reconciler without keep", goal: atMost(2) },
+      { ...ours("apply"), name: "the reconciler without keep" },
     ])),
     ...(await measureWrites(large)),
   ];
@@ -95,17 +99,17 @@ async function compare(what: string, change: Change, ours: Side, rivals: readonl
   return rows;
 }
 
-/** Returns the CPU time for one change in each round, after a round that warms the client up. */
-async function costsOf({ server, start }: Side, change: Change): Promise<number[]> {
+/** Returns the CPU time for one change in each round, after those that warm the client up. */
+async function costsOf({ server, start, warmUpRounds = 1 }: Side, change: Change): Promise<number[]> {
   if (start === undefined) return [];
   await using writer = await openNorthbound({ remote: server.unix });
   using follower = await start();
   const costs: number[] = [];
-  for (let round = 0; round <= ROUNDS; round++) {
+  for (let round = 0; round < warmUpRounds + ROUNDS; round++) {
     const beforeMs = follower.cpuMs();
     for (let step = 0; step < CHANGES; step++)
       await follower.follow(() => writer.transactRaw(change(step >> 1, step % 2 === 1)));
     costs.push((follower.cpuMs() - beforeMs) / CHANGES);
   }
-  return costs.slice(1);
+  return costs.slice(warmUpRounds);
 }

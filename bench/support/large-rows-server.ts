@@ -8,13 +8,15 @@ import { recordOf, uuid } from "./northbound.ts";
 export const NAME = "pods";
 
 export const portOf = (pod: number): string => uuid(1, pod);
+export const macOf = (pod: number): string =>
+  `0a:00:00:00:${[pod >> 8, pod & 255].map((byte) => byte.toString(16).padStart(2, "0")).join(":")}`;
 export const ipOf = (pod: number): string => `10.16.${pod >> 8}.${pod & 255}`;
 
 export function startLargeRowsServer(pods: number): Promise<OvsdbServer> {
   const each = <T>(make: (pod: number) => T): T[] => Array.from({ length: pods }, (_, pod) => make(pod));
   const port = (pod: number): object => ({
     name: `pod${pod}`,
-    addresses: `0a:00:00:00:00:01 ${ipOf(pod)}`,
+    addresses: `${macOf(pod)} ${ipOf(pod)}`,
     external_ids: [
       "map",
       [
