@@ -1,6 +1,6 @@
 /** Edits of large sets and maps on a real server: what they write, what they send, and when they conflict. */
 import { execFileSync } from "node:child_process";
-import { realOvs } from "@ovnha/testkit";
+import { realOvs, startCluster } from "@ovnha/testkit";
 import * as fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { openDatabase, type Uuid } from "../../src/index.ts";
@@ -174,4 +174,33 @@ describe.skipIf(realOvs() === "skip").each([false, true])("one new address (retr
     });
     expect(site.added()).toEqual(["ours"]);
   });
+});
+
+test("writers on all members of a cluster lose no update of a large set", { timeout: 120_000 }, async () => {
+  await using cluster = await startCluster({ schema: Large.literal });
+  await using db = await openDatabase(Large, { remote: cluster.remote });
+  const first = Array.from({ length: 1_100 }, (_, at) => `a${at}`);
+  const uuid = await db.transact((tx) => tx.insert("Group", { addresses: first }));
+  /** Each edit adds the size that it has read, so two edits that read the same set would add one address. */
+  const count = async (remote: string, edits: number): Promise<void> => {
+    await using writer = await openDatabase(Large, { remote, server: "any" });
+    await using replica = await writer.replicate({ Group: true });
+    await replica.Group.until(({ _uuid }) => _uuid === uuid);
+    for (let done = 0; done < edits; done++)
+      await writer.edit(
+        replica,
+        (tx) => {
+          const row = tx.read(replica.Group, uuid);
+          if (row !== undefined) tx.update(row, { addresses: [...row.addresses, `${row.addresses.size}`] });
+        },
+        { attempts: 1_000, timeoutMs: 60_000 },
+      );
+  };
+  const requests = recordRequests();
+  const remotes = cluster.remote.split(",");
+  await Promise.all(remotes.map((remote) => count(remote, 10)));
+  expect(requests.join()).not.toContain('"a1"');
+  await expect
+    .poll(async () => (await db.select("Group", { columns: ["addresses"] }))[0]?.addresses.size)
+    .toBe(first.length + 10 * remotes.length);
 });
