@@ -137,7 +137,10 @@ export class JoinedRows {
 
   /** Returns `old` if nothing differs. Otherwise each column that is the same keeps its object. */
   #build(source: Row, old: Row | undefined): Row | undefined {
-    const row: Record<string, Value> = { _uuid: source._uuid };
+    // V8 would allocate a literal with members in its old generation, because the first rows live long. Each outdated row would then keep
+    // its large sets in memory until a full garbage collection.
+    const row: Record<string, Value> = {};
+    row["_uuid"] = source._uuid;
     let isSame = old !== undefined;
     for (const column of this.#place.columns) {
       const join = this.#joins.get(column);
