@@ -8,7 +8,7 @@ import { GLOBAL } from "./tables.ts";
  * same keys. It follows the inventory until it is disposed.
  */
 export class Footprint implements Disposable {
-  /** Whether another plan for the same desired state could have a different result. */
+  /** Whether one of these rows has changed since the desired state was asked for. */
   isOutdated = false;
   readonly #inventory: Inventory;
   readonly #owner: string;
@@ -18,8 +18,8 @@ export class Footprint implements Disposable {
     this.isOutdated ||= this.#hasAllRows || this.#has(row);
   };
 
-  /** Call it before the inventory changes again. */
-  constructor({ matching, drafts }: Planned) {
+  /** Call it before the inventory changes again. `changed` has the uuids of the rows that are newer than the desired state. */
+  constructor({ matching, drafts }: Planned, changed: Iterable<string> = []) {
     this.#inventory = matching.inventory;
     this.#owner = matching.owner;
     this.#listed = matching.byStored;
@@ -27,6 +27,10 @@ export class Footprint implements Disposable {
     this.#hasAllRows =
       drafts.all.size > 0 || matching.rows.some(({ mode, given }) => mode !== "own" && given["$key"] !== undefined);
     this.#inventory.observers.add(this.#observe);
+    for (const uuid of changed) {
+      const row = this.#inventory.get(uuid);
+      if (row !== undefined) this.#observe(row);
+    }
   }
 
   [Symbol.dispose](): void {

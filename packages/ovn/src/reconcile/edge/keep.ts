@@ -120,13 +120,19 @@ export class KeepLoop implements KeptState {
       this.#lock.signal.addEventListener("abort", () => this.refresh());
     }
     const { missing } = replica;
+    // The function may read a row that changes before the plan is made.
+    const changed = new Set<string>();
+    using stopNoting = replica.onBatch(({ changes }) => {
+      for (const { uuid } of changes) changed.add(uuid);
+    });
     const desired = await this.#desired();
     using footprints = new DisposableStack();
     let footprint: Footprint | undefined;
     const onPlan = (planned: Planned): void => {
-      footprint = footprints.use(new Footprint(planned));
+      footprint = footprints.use(new Footprint(planned, changed));
     };
     const done = await this.#reconciler.apply({ desired, isPartial: false, onPlan }, { signal, lock: this.#lock });
+    stopNoting();
     if (!done.isEmpty) this.#options.onChange?.(done);
     const wake = this.#wake.signal;
     // `missing` is a new array after each change of the server's schema.

@@ -24,7 +24,7 @@ export interface ReconcilerMethods {
    * stayed unavailable or refuses the write key. It is always safe to call it again.
    */
   apply(desired: DesiredState, options?: ReconcileOptions): Promise<Reconciliation & OtherParties>;
-  /** Applies what `desired` returns: when this instance gets the lock, when rows change, and after `refresh`. */
+  /** Applies what `desired` returns: when this instance gets the lock, when rows that it depends on change, and after `refresh`. */
   keep(desired: () => DesiredState | Promise<DesiredState>, options: KeepStateOptions): KeptState;
   /** Commits the verbs that `write` calls, as {@link apply} does. All that they do not name stays as it is. */
   change(
