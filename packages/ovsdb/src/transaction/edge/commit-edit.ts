@@ -4,6 +4,7 @@ import type { TransactionBuilder } from "../builder.ts";
 import { type LargeRead, selectVersions, stillHolds, waitsForValues, waitsForVersions } from "../large-reads.ts";
 import type { Answered } from "../symbols.ts";
 import type { Call } from "./call.ts";
+import { BROKEN_CONNECTIONS_MAX } from "./request.ts";
 import { commit } from "./transact.ts";
 
 /** @throws ConflictError if something that the edit has read has changed. */
@@ -17,9 +18,15 @@ export async function commitEdit<T>(
   const { host } = call;
   const { signal, whileDown, lock } = call.options;
   const params = [host.database, ...selectVersions(reads)];
+  const triesMax = call.mode === "retry" ? BROKEN_CONNECTIONS_MAX : undefined;
   const release = call.holdTurn();
   try {
-    const reply = await host.call("transact", params, call.leftMs, { signal, whileDown, holding: lock?.signal });
+    const reply = await host.call("transact", params, call.leftMs, {
+      signal,
+      whileDown,
+      holding: lock?.signal,
+      triesMax,
+    });
     if (!reads.every(stillHolds)) throw new ConflictError(1, "a value that the edit has read has changed");
     // A replica that is catching up may be older than these versions.
     const waits = reads.every(({ table }) => host.isLive(table)) ? waitsForVersions(reads, reply) : undefined;
