@@ -32,10 +32,11 @@ file is read again.
 
 | Key | Value |
 |---|---|
-| \`work\` | \`read\`, \`hash\`, \`fetch\` (from a host) or \`send\` (to a host) |
+| \`work\` | \`read\`, \`replay\` (of a log), \`hash\`, \`fetch\` (from a host) or \`send\` (to a host) |
 | \`path\` | The file being read |
 | \`host\` | The remote host, if any |
 | \`doneBytes\`, \`totalBytes\` | The current position and the file size |
+| \`entry\`, \`entries\` | For \`replay\`, the current log entry and the length of the log |
 `;
 
 /** An option that has the same description in this many commands is described only once. */

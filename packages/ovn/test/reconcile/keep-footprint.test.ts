@@ -16,7 +16,10 @@ test("the function runs again if an own row changes after it has read that row",
   let isFirst = true;
   const desired = async (): Promise<DesiredState> => {
     const [web] = await nb.select("Logical_Switch");
-    if (isFirst) await ovn.nbctl("set", "Logical_Switch", "web", "external_ids:tenant=red");
+    if (isFirst)
+      await nb.transact((tx) =>
+        tx.row("Logical_Switch", web!._uuid).mutate((row) => row.external_ids.set("tenant", "red")),
+      );
     isFirst = false;
     const name = web?.external_ids.get("tenant");
     return { owner, Logical_Switch, Address_Set: name === undefined ? [] : [{ name }] };
