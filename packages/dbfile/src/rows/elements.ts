@@ -4,9 +4,6 @@ import { DbFileError } from "../error.ts";
 import { elementsOf, isLong, mayRepeat, pairsOf, repeated, slicesOf } from "./long-values.ts";
 import { type Atom, ShardedMap } from "./sharded-map.ts";
 
-/** A `Map` with more keys stalls the process when it grows. */
-const PLAIN_KEYS_MAX = 1 << 17;
-
 /** What a difference does to a value. A changed pair of a map is in both lists. */
 export type ElementChanges = {
   readonly removed: readonly (readonly [key: Atom, element: Json])[];
@@ -18,23 +15,22 @@ export class Elements {
   readonly #codec: ColumnCodec;
   /** In the order in which they came. A removed element leaves a hole. */
   readonly #list: (Json | undefined)[] = [];
-  readonly #places: Map<Atom, number> | ShardedMap<number, Atom>;
+  readonly #places = new ShardedMap<number, Atom>();
   #size = 0;
 
-  private constructor(codec: ColumnCodec, expected: number) {
+  private constructor(codec: ColumnCodec) {
     this.kind = kindOf(codec);
     this.#codec = codec;
-    this.#places = expected > PLAIN_KEYS_MAX ? new ShardedMap() : new Map();
   }
 
   /**
-   * Reads the JSON of a value, or the default if it is undefined. `diff` is the first difference. Yields between slices.
+   * Reads the JSON of a value, or the default if it is undefined. Yields between slices.
    *
    * @throws OvsdbError or DbFileError if the value is not of the column's type.
    */
-  static *of(codec: ColumnCodec, json: Json | undefined, diff: Json): Generator<undefined, Elements> {
+  static *of(codec: ColumnCodec, json: Json | undefined): Generator<undefined, Elements> {
     const value = elementsOf(kindOf(codec), json ?? codec.encode(codec.defaultValue));
-    const elements = new Elements(codec, value[1].length + elementsOf(kindOf(codec), diff)[1].length);
+    const elements = new Elements(codec);
     for (const slice of slicesOf(codec, value)) {
       for (const [key, , element] of pairsOf(slice)) {
         if (!elements.#places.has(key)) elements.#add(key, element);
@@ -55,7 +51,7 @@ export class Elements {
     const codec = this.#codec;
     const [removed, added]: [[Atom, Json][], [Atom, Json][]] = [[], []];
     const value = elementsOf(this.kind, diff);
-    const seen = value[1].length > PLAIN_KEYS_MAX ? new ShardedMap<true, Atom>() : new Map<Atom, true>();
+    const seen = new ShardedMap<true, Atom>();
     for (const slice of slicesOf(codec, value)) {
       // Only the encoder checks ranges and lengths.
       codec.encode(slice.value);
@@ -118,7 +114,7 @@ export function* diffInSlices(codec: ColumnCodec, old: Json | undefined, diff: J
     const short = isLong(diff) ? [diff[0], diff[1].slice(0, 2)] : diff;
     return codec.encode(codec.applyDiff(old === undefined ? codec.defaultValue : codec.decode(old), short));
   }
-  const elements = yield* Elements.of(codec, old, diff);
+  const elements = yield* Elements.of(codec, old);
   elements.apply(yield* elements.changesOf(diff));
   return elements.json();
 }

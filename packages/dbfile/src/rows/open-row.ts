@@ -71,7 +71,7 @@ export class OpenRow {
     let elements = this.#open.get(name);
     if (elements === undefined) {
       const { [name]: value, ...others } = this.#columns;
-      elements = yield* Elements.of(codec, value, diff);
+      elements = yield* Elements.of(codec, value);
       this.#open.set(name, elements);
       this.#columns = others;
     }

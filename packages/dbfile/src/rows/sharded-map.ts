@@ -8,34 +8,37 @@ import type { Value } from "@ovnha/client/core";
 export type Atom = Exclude<Value, undefined | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>>;
 
 const SHARDS = 256;
+/** Most maps stay small, and one `Map` is far cheaper to create and to iterate. */
+const UNSHARDED_MAX = 1 << 15;
 
 export class ShardedMap<Item, Key extends Atom = string> {
-  readonly #shards: (Map<Key, Item> | undefined)[] = new Array(SHARDS).fill(undefined);
+  #shards: Map<Key, Item>[] = [new Map()];
 
   get(key: Key): Item | undefined {
-    return this.#shards[shardOf(key)]?.get(key);
+    return this.#shardOf(key).get(key);
   }
 
   has(key: Key): boolean {
-    return this.#shards[shardOf(key)]?.has(key) === true;
+    return this.#shardOf(key).has(key);
   }
 
   set(key: Key, item: Item): void {
-    const at = shardOf(key);
-    let shard = this.#shards[at];
-    if (shard === undefined) {
-      shard = new Map();
-      this.#shards[at] = shard;
-    }
-    shard.set(key, item);
+    const shard = this.#shardOf(key).set(key, item);
+    if (this.#shards.length > 1 || shard.size <= UNSHARDED_MAX) return;
+    this.#shards = Array.from({ length: SHARDS }, () => new Map());
+    for (const [each, its] of shard) this.#shardOf(each).set(each, its);
   }
 
   delete(key: Key): boolean {
-    return this.#shards[shardOf(key)]?.delete(key) === true;
+    return this.#shardOf(key).delete(key);
   }
 
   *entries(): Generator<readonly [Key, Item]> {
-    for (const shard of this.#shards) if (shard !== undefined) yield* shard;
+    for (const shard of this.#shards) yield* shard;
+  }
+
+  #shardOf(key: Key): Map<Key, Item> {
+    return this.#shards[this.#shards.length === 1 ? 0 : shardOf(key)] as Map<Key, Item>;
   }
 }
 
