@@ -4,6 +4,7 @@ import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/interna
 import { withRemedy } from "@ovnha/client/util/with-remedy";
 import type { LastRecovery } from "../../execute/edge/recovery-journals.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
+import { VARIATIONS_MIN } from "../../plan/render.ts";
 import { PlanError } from "../../plan/error.ts";
 import { hasFinished } from "../../plan/progress.ts";
 import { planRecovery, type RecoveryPlan } from "../../planners/recover/plan.ts";
@@ -52,6 +53,9 @@ async function prepareUndo(site: Site, found: RecoveryState, request: RecoveryRe
   return await rehearsed(site, planTakeBack(site, survey, newest, request.undo === "lose writes"), found, request);
 }
 
+/** Clients wait for a rebuild, so its simulation ends after twice the runs that a verdict needs. */
+const REBUILD_VARIATIONS = 2 * VARIATIONS_MIN;
+
 async function rehearsed(
   site: Site,
   plan: RecoveryPlan,
@@ -63,7 +67,8 @@ async function rehearsed(
     ({ state, plan: id = "" }) => state !== "unfinished" || plan.supersedes?.includes(id) !== true,
   );
   if (other !== undefined && !plan.isDone) throw new ClusterError("LOCKED", withRemedy(other));
-  const checked = await rehearseInSurvey(plan, site, survey, { ...request, undo: false });
+  const variationsMax = request.variationsMax ?? (plan.rebuilt.length > 0 ? REBUILD_VARIATIONS : undefined);
+  const checked = await rehearseInSurvey(plan, site, survey, { ...request, variationsMax, undo: false });
   return { plan: checked, site, undo: false, clustersToAccept: clustersToAccept(plan, survey), survey, examination };
 }
 
