@@ -1,19 +1,22 @@
 /**
- * A Northbound of a few huge rows with a long log, as Kube-OVN has: the replay against `ovsdb-tool compact`, and a recovery against
- * the script by hand. `PODS=50000 CHANGES=30000` chooses another size.
+ * A Northbound of a few huge rows with a long log, as Kube-OVN has: the replay against `ovsdb-tool compact`, and a recovery and a
+ * restore against the script by hand. `PODS=50000 CHANGES=30000` chooses another size.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
-import { numbersOf } from "./support/large-site.ts";
+import { type RestoreTimes, restoreContinuous } from "./support/continuous-restore.ts";
+import { numbersOf, startLargeSite } from "./support/large-site.ts";
+import type { Churn } from "./support/outage.ts";
 import { makePodNetwork, podOperations } from "./support/pod-network.ts";
-import { OVNHA, runChild, timed } from "./support/programs.ts";
+import { NPM_COMMAND, runChild, timed } from "./support/programs.ts";
 import { compareRecoveries, secondsMore } from "./support/recoveries.ts";
 import { atMost, type Goal, ROUNDS, roundsRow, seconds } from "./support/rounds.ts";
 import type { Row } from "./support/table.ts";
 
 const [PODS = 0] = numbersOf("PODS", [5_000]);
 const [CHANGES = 0] = numbersOf("CHANGES", [3_000]);
+const RESTORE_ROUNDS = 3;
 const SIZE = `${PODS.toLocaleString("en")} pods and ${CHANGES.toLocaleString("en")} logged changes`;
 
 export async function run(): Promise<Row[]> {
@@ -26,6 +29,7 @@ export async function run(): Promise<Row[]> {
     return [
       ...replays(logged, join(folder, "compacted.db")),
       ...(await compareRecoveries({ nb }, 1_000, secondsMore(2), churn)),
+      ...(await restores(nb, churn)),
     ];
   } finally {
     removeFolder(folder);
@@ -35,7 +39,7 @@ export async function run(): Promise<Row[]> {
 /** Each of these replays the whole log once. The commands include the start of Node.js. */
 function replays(source: string, target: string): Row[] {
   const command = (...args: string[]): number[] =>
-    timed(process.execPath, [OVNHA, ...args]).map(({ wallMs }) => wallMs);
+    timed(process.execPath, [NPM_COMMAND, ...args]).map(({ wallMs }) => wallMs);
   const compact = (): number[] => [runChild<{ wallMs: number }>("compact-ours.mjs", [source, target]).wallMs];
   const contests: [name: string, measure: () => number[], goal?: Goal][] = [
     ["the wrapper's compact, without the import", compact, atMost(0.5)],
@@ -59,4 +63,22 @@ function replays(source: string, target: string): Row[] {
       ...(goal && { goal }),
     }),
   );
+}
+
+async function restores(nb: string, churn: Churn): Promise<Row[]> {
+  await using lab = await startLargeSite({ nb }, 1_000);
+  const rounds: RestoreTimes[] = [];
+  for (let round = 0; round < RESTORE_ROUNDS; round++) rounds.push(await restoreContinuous(lab, churn));
+  const row = (name: string, ours: keyof RestoreTimes, rival: string, theirs: keyof RestoreTimes): Row =>
+    roundsRow({
+      promise: `${name}, ${SIZE}`,
+      rival,
+      ours: rounds.map((round) => round[ours]),
+      theirs: rounds.map((round) => round[theirs]),
+      show: seconds,
+    });
+  return [
+    row("restore of a continuous backup after a total wipe", "oursMs", "script by hand", "byHandMs"),
+    row("ovnha undelete --dry-run", "undeleteMs", "ovsdb-tool compact", "compactMs"),
+  ];
 }

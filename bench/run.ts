@@ -38,7 +38,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   verify: 120,
   restore: 180,
   recover: 9_000,
-  "large-rows": 900,
+  "large-rows": 1_500,
   "recover-flows": 1_800,
   "recover-both": 3_000,
   binary: 900,

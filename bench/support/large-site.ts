@@ -10,7 +10,7 @@ import { createClusterFiles } from "@ovnha/dbfile";
 import { runCommand, serverRow, waitFor } from "@ovnha/testkit";
 import { type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
 import { killAll, MEMBERS, overTcp, type RealSite } from "@ovnha/testkit/site";
-import { OVNHA } from "./programs.ts";
+import { NPM_COMMAND } from "./programs.ts";
 import { median, type Row, verdict } from "./table.ts";
 
 const BY_HAND = fileURLToPath(new URL("../children/restore-by-hand.sh", import.meta.url));
@@ -143,7 +143,7 @@ export type Ended = { readonly wallMs: number; readonly cpuMs: number; readonly 
 export async function runOvnha(
   lab: Lab,
   args: readonly string[],
-  ovnha: readonly string[] = [process.execPath, OVNHA],
+  ovnha: readonly string[] = [process.execPath, NPM_COMMAND],
 ): Promise<Ended> {
   const usage = join(lab.folder, "usage");
   const program = ["env", `XDG_STATE_HOME=${join(lab.folder, "state")}`, ...ovnha];

@@ -49,9 +49,12 @@ export async function makePodNetwork(path: string, pods: number, changes: number
   await writeFile(path, Buffer.concat(records.flatMap((record) => recordOf("JSON", [JSON.stringify(record)]))));
 }
 
+/** The first pods of a client stay. It removes each later one at once, so that every round has the same size. */
+export const LASTING_PODS = 100;
+
 /** Returns the operations of a client that adds a pod to such a database, or removes the one before. `group` is a UUID that marks its port. */
 export function podOperations(group: string, number: number): object[] {
-  const isAdded = number % 3 !== 2;
+  const isAdded = number < LASTING_PODS || number % 2 === 0;
   const pod = isAdded ? number : number - 1;
   const id = pod.toString(16).padStart(8, "0") + group.slice(8);
   const [verb, port, address] = [isAdded ? "insert" : "delete", ["uuid", id], `${group}-${pod}`];

@@ -6,6 +6,8 @@ import { median } from "./table.ts";
 
 /** The built command line. */
 export const OVNHA: string = fileURLToPath(new URL("../../packages/cli/dist/ovnha.mjs", import.meta.url));
+/** What an operator runs after `npm install`: the same program, with a cache of its compiled code. */
+export const NPM_COMMAND: string = fileURLToPath(new URL("../../packages/cli/bin.mjs", import.meta.url));
 
 const folder = fileURLToPath(new URL("../children/", import.meta.url));
 
