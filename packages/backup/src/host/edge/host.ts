@@ -195,7 +195,8 @@ const progress = channel("ovnha:progress");
 
 async function* chunksOf(path: string, host: string): AsyncGenerator<Uint8Array> {
   const totalBytes = statSync(path).size;
-  const stream = createReadStream(path, { highWaterMark: 1024 * 1024 });
+  // Larger chunks leave so little other garbage that V8 collects them only when tens of megabytes have piled up.
+  const stream = createReadStream(path, { highWaterMark: 256 * 1024 });
   for await (const chunk of stream) {
     yield chunk as Uint8Array;
     progress.publish({ work: "send", path, host, doneBytes: stream.bytesRead, totalBytes });
