@@ -1,24 +1,13 @@
 /** The rows of one table, as JSON until one is read. */
-import {
-  type AnyRow,
-  type ColumnCodec,
-  type Json,
-  type JsonObject,
-  OvsdbError,
-  RowCodec,
-  stringifyJson,
-  type TableSchema,
-  type Value,
-} from "@ovnha/client/core";
-import { DbFileError } from "../error.ts";
+import { type AnyRow, type JsonObject, stringifyJson, type TableSchema } from "@ovnha/client/core";
 import { Budget } from "../budget.ts";
-import { type DeferredElements, finish, parseInSlices, SLICE_BYTES } from "../scan/slices.ts";
-import { decodeText, isJsonObject, parseRow } from "../scan/text.ts";
+import { finish, SLICE_BYTES } from "../scan/slices.ts";
+import { decodeText } from "../scan/text.ts";
 import type { FileBytes } from "./file-bytes.ts";
-import { diffInSlices } from "./elements.ts";
-import { decodeInSlices, isLong, rowPieces } from "./long-values.ts";
-import { type InColumn, OpenRow, type RowPatch, rowBefore } from "./open-row.ts";
+import { rowPieces } from "./long-values.ts";
+import { OpenRow, type RowPatch, rowBefore } from "./open-row.ts";
 import { RowMap } from "./row-map.ts";
+import { RowReader } from "./row-reader.ts";
 import { readUuidText, uuidText } from "./uuid-bytes.ts";
 
 const ENCODER = new TextEncoder();
@@ -31,9 +20,7 @@ const OPEN_BYTES_MAX = 16 << 20;
 export type RowBefore = Uint8Array | RowPatch | undefined;
 type OnChange = (before: RowBefore) => void;
 
-export class TableRows {
-  readonly schema: TableSchema;
-  readonly codec: RowCodec;
+export class TableRows extends RowReader {
   readonly #rows: RowMap;
   /** The rows that the current transaction has deleted. */
   readonly #deleted = new Set<string>();
@@ -42,13 +29,8 @@ export class TableRows {
   #openBytes = 0;
 
   constructor(schema: TableSchema, budget: Budget = new Budget(), file?: FileBytes) {
-    this.schema = schema;
+    super(schema);
     this.#rows = new RowMap(budget, file);
-    this.codec = new RowCodec(schema, [...schema.columns.keys()], () => "auto");
-  }
-
-  get name(): string {
-    return this.schema.name;
   }
 
   get size(): number {
@@ -73,21 +55,21 @@ export class TableRows {
    */
   get(uuid: string): AnyRow | undefined {
     const bytes = this.bytesOf(uuid);
-    return bytes === undefined ? undefined : this.#decode(uuid, bytes);
+    return bytes === undefined ? undefined : this.decodeBytes(uuid, bytes);
   }
 
   /** Decodes a row as {@link get} does. Yields between slices of a long row. */
   *read(uuid: string): Generator<undefined, AnyRow | undefined> {
     const bytes = this.bytesOf(uuid);
     if (bytes === undefined) return undefined;
-    if (bytes.length <= SLICE_BYTES) return this.#decode(uuid, bytes);
+    if (bytes.length <= SLICE_BYTES) return this.decodeBytes(uuid, bytes);
     return yield* this.decodeInSlices(uuid, yield* this.parseInSlices(uuid, bytes));
   }
 
   /** Returns the columns of a row as JSON (RFC 7047 §5.1). A column that is missing has its default. */
   json(uuid: string): JsonObject | undefined {
     const bytes = this.bytesOf(uuid);
-    return bytes === undefined ? undefined : this.#parse(uuid, bytes);
+    return bytes === undefined ? undefined : this.parse(uuid, bytes);
   }
 
   /** Returns the JSON of a row as bytes. Do not change them; they are valid until the table changes. */
@@ -108,7 +90,7 @@ export class TableRows {
   }
 
   *[Symbol.iterator](): Generator<AnyRow> {
-    for (const [uuid, bytes] of this.entries()) yield this.#decode(uuid, bytes);
+    for (const [uuid, bytes] of this.entries()) yield this.decodeBytes(uuid, bytes);
   }
 
   /** Brings the bytes of all open rows up to date. Yields now and then; reading them without it does the same in one step. */
@@ -194,12 +176,12 @@ export class TableRows {
     onChange?.(old);
     if (row.length === 4 && decodeText(row) === "null") {
       const text = wordsText(uuid);
-      if (this.#rows.isSetNow(uuid) || this.#deleted.has(text)) throw this.#error(text, TWICE);
-      if (!this.#rows.delete(uuid)) throw this.#error(text, "is deleted, but does not exist");
+      if (this.#rows.isSetNow(uuid) || this.#deleted.has(text)) throw this.error(text, TWICE);
+      if (!this.#rows.delete(uuid)) throw this.error(text, "is deleted, but does not exist");
       this.#deleted.add(text);
       return row.length;
     }
-    if (row[0] !== OPEN_BRACE) throw this.#error(wordsText(uuid), "is neither an object nor null");
+    if (row[0] !== OPEN_BRACE) throw this.error(wordsText(uuid), "is neither an object nor null");
     if (old === undefined) this.#set(uuid, row, isOwned, offset);
     else if (old.length + row.length > SLICE_BYTES) return this.#changeInSlices(uuid, old, row, isDiff);
     else this.#set(uuid, ENCODER.encode(this.#changed(wordsText(uuid), old, row, isDiff)), false);
@@ -217,8 +199,8 @@ export class TableRows {
   }
 
   *#changeOpen(uuid: string, open: OpenRow, change: Uint8Array, onChange?: OnChange): Generator<undefined, void> {
-    if (!this.#rows.markText(uuid)) throw this.#error(uuid, TWICE);
-    const patch = yield* open.change(yield* this.parseInSlices(uuid, change), this.#inColumn(uuid));
+    if (!this.#rows.markText(uuid)) throw this.error(uuid, TWICE);
+    const patch = yield* open.change(yield* this.parseInSlices(uuid, change), this.inColumn(uuid));
     this.#openBytes += change.length;
     onChange?.(patch);
     if (this.#openBytes > OPEN_BYTES_MAX && this.#open.size > 1) yield* this.close();
@@ -227,7 +209,7 @@ export class TableRows {
   #set(uuid: Uint32Array, bytes: Uint8Array, isOwned: boolean, offset?: number): void {
     const isFirst = this.#rows.set(uuid, bytes, isOwned, offset);
     if (!isFirst || (this.#deleted.size > 0 && this.#deleted.has(wordsText(uuid))))
-      throw this.#error(wordsText(uuid), TWICE);
+      throw this.error(wordsText(uuid), TWICE);
   }
 
   /** Puts a row of columns in the notation of RFC 7047 §5.1. */
@@ -238,15 +220,15 @@ export class TableRows {
   /** Sets the columns of a row, or deletes it. */
   *replace(uuid: string, columns: JsonObject | undefined): Generator<undefined, void> {
     const words = new Uint32Array(4);
-    if (!readUuidText(uuid, words)) throw this.#error(uuid, "has no valid UUID");
+    if (!readUuidText(uuid, words)) throw this.error(uuid, "has no valid UUID");
     this.#open.delete(uuid);
     if (columns === undefined) this.#rows.delete(words);
     else yield* this.put(words, columns);
   }
 
   #changed(uuid: string, old: Uint8Array, change: Uint8Array, isDiff: boolean): string {
-    const columns = this.#parse(uuid, old);
-    return stringifyJson({ ...columns, ...finish(this.newValues(uuid, columns, this.#parse(uuid, change), isDiff)) });
+    const columns = this.parse(uuid, old);
+    return stringifyJson({ ...columns, ...finish(this.newValues(uuid, columns, this.parse(uuid, change), isDiff)) });
   }
 
   *#changeInSlices(uuid: Uint32Array, old: Uint8Array, row: Uint8Array, isDiff: boolean): Generator<undefined, void> {
@@ -255,113 +237,6 @@ export class TableRows {
     const change = yield* this.parseInSlices(text, row);
     const values = yield* this.newValues(text, columns, change, isDiff);
     this.#set(uuid, yield* bytesInSlices({ ...columns, ...values }), true);
-  }
-
-  /** Returns the new values of the columns that a change names. Yields between slices of long values. */
-  *newValues(uuid: string, old: JsonObject, change: Json, isDiff: boolean): Generator<undefined, JsonObject> {
-    if (!isJsonObject(change)) throw this.#error(uuid, "is neither an object nor null");
-    if (!isDiff) return change;
-    const values: Record<string, Json> = {};
-    const inColumn = this.#inColumn(uuid);
-    for (const [name, diff] of Object.entries(change))
-      values[name] = yield* inColumn(name, (codec) => diffInSlices(codec, old[name], diff));
-    return values;
-  }
-
-  #inColumn(uuid: string): InColumn {
-    return (name, work) => this.#workOn(uuid, name, work);
-  }
-
-  *#workOn<Result>(
-    uuid: string,
-    name: string,
-    work: (codec: ColumnCodec) => Generator<undefined, Result>,
-  ): Generator<undefined, Result> {
-    const codec = this.codec.codec(name);
-    if (codec === undefined) throw this.#error(uuid, `has no column ${JSON.stringify(name)}`);
-    try {
-      return yield* work(codec);
-    } catch (cause) {
-      throw this.#wrapped(uuid, cause, `column ${name}: `);
-    }
-  }
-
-  /** Parses the JSON of a row of any length. Yields between slices. */
-  *parseInSlices(uuid: string, bytes: Uint8Array, deferred?: DeferredElements): Generator<undefined, JsonObject> {
-    try {
-      return (yield* parseInSlices(bytes, undefined, undefined, deferred)) as JsonObject;
-    } catch (cause) {
-      throw this.#wrapped(uuid, cause);
-    }
-  }
-
-  /** Decodes a row as {@link decode} does. Yields between slices of long values. */
-  *decodeInSlices(uuid: string, json: JsonObject): Generator<undefined, AnyRow> {
-    const [short, long]: [Record<string, Json>, Record<string, Value>] = [{}, {}];
-    for (const [name, value] of Object.entries(json)) {
-      const codec = isLong(value) ? this.codec.codec(name) : undefined;
-      try {
-        if (codec === undefined) short[name] = value;
-        else long[name] = yield* decodeInSlices(codec, value);
-      } catch (cause) {
-        throw this.#wrapped(uuid, cause);
-      }
-    }
-    return { ...this.decode(uuid, short), ...long };
-  }
-
-  #decode(uuid: string, bytes: Uint8Array): AnyRow {
-    return this.decode(uuid, this.#parse(uuid, bytes));
-  }
-
-  #parse(uuid: string, bytes: Uint8Array): JsonObject {
-    try {
-      return parseRow(bytes) as JsonObject;
-    } catch (cause) {
-      throw this.#wrapped(uuid, cause);
-    }
-  }
-
-  /** Decodes the JSON of a row. @throws DbFileError `BAD_TRANSACTION` for an unknown column, or a value of another type. */
-  decode(uuid: string, json: JsonObject): AnyRow {
-    return this.#withColumns(uuid, json, () => this.codec.decodeFull(uuid, json));
-  }
-
-  /** Applies a difference to a decoded row, as a client does. @throws DbFileError as {@link decode} does. */
-  modified(uuid: string, row: AnyRow, diff: JsonObject): AnyRow {
-    return this.#withColumns(uuid, diff, () => {
-      const after = this.codec.applyModify(row, diff);
-      // Only the encoder checks ranges and lengths. Of a value without a size limit, the changed elements are enough.
-      for (const [name, json] of Object.entries(diff)) {
-        const codec = this.codec.codec(name) as ColumnCodec;
-        const { min, max } = codec.column.type;
-        codec.encode(min === 0 && max === Number.POSITIVE_INFINITY ? codec.decode(json) : after[name]);
-      }
-      return after;
-    });
-  }
-
-  #withColumns(uuid: string, json: JsonObject, decode: () => AnyRow): AnyRow {
-    for (const name in json)
-      if (!this.schema.columns.has(name)) throw this.#error(uuid, `has no column ${JSON.stringify(name)}`);
-    try {
-      return decode();
-    } catch (cause) {
-      throw this.#wrapped(uuid, cause);
-    }
-  }
-
-  /** The same error with the row's name, if it is about a value. */
-  #wrapped(uuid: string, cause: unknown, before = ""): unknown {
-    if (cause instanceof OvsdbError) return this.#error(uuid, `${before}${cause.message}`, cause);
-    if (!(cause instanceof DbFileError)) return cause;
-    const { code } = cause;
-    const what = `row ${uuid} of table ${this.name} ${before}${cause.message}`;
-    return new DbFileError(code === "BAD_RECORD" ? "BAD_TRANSACTION" : code, what, { cause });
-  }
-
-  #error(uuid: string, what: string, cause?: unknown): DbFileError {
-    return new DbFileError("BAD_TRANSACTION", `row ${uuid} of table ${this.name} ${what}`, { cause });
   }
 }
 
