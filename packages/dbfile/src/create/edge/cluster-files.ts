@@ -113,10 +113,12 @@ async function writeMembers(
       for (const one of written) await checkRecords(one, signal);
       await compare(piecesOf(file.file, shared, signal), written);
     };
-    const hash = async ({ file, fd }: Written): Promise<void> => {
-      if (options.sha256 === true) hashes.set(file.path, await sha256Of(file, fd, signal));
+    // Each thread needs memory, and one keeps up with the verification.
+    const hash = async (): Promise<void> => {
+      for (const { file, fd } of options.sha256 === true ? written : [])
+        hashes.set(file.path, await sha256Of(file, fd, signal));
     };
-    await whileSyncing(files, () => settled([verify(), ...written.map(hash)]));
+    await whileSyncing(files, () => settled([verify(), hash()]));
   });
   return hashes;
 }
