@@ -19,7 +19,11 @@ export const LIST_SCRIPT: string = `print_companions() {
       [ ! -f "$file$suffix" ] || set -- "$@" "$file$suffix"
     done
   done
-  tail -c +1 -- /dev/null "$@" /dev/null
+  case $(printf %s "$@") in
+  # Newer versions of tail quote such a name in its header.
+  *[!A-Za-z0-9_./-]*) for file in "$@" /dev/null; do printf '\\n==> %s <==\\n' "$file"; cat -- "$file"; done ;;
+  *) tail -c +1 -- /dev/null "$@" /dev/null ;;
+  esac
 }
 print_batch() {
   [ $# -gt 0 ] || return 0

@@ -1,6 +1,6 @@
 /** A directory with enough backups to be read in a worker thread, and in several batches by a shell. */
 import { execFileSync } from "node:child_process";
-import { appendFileSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { localRunner } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
@@ -97,4 +97,14 @@ test("a second upload sends only the backup whose files have changed", async () 
   expect((await uploadBackups(bucket, { from: directory })).uploaded).toHaveLength(COUNT);
   appendFileSync(verifiedName(pathAt(7)), "\n");
   expect((await uploadBackups(bucket, { from: directory })).uploaded).toEqual([`${bucket.address}/${nameAt(7)}`]);
+});
+
+test("a directory whose name tail may quote has the same listing", async () => {
+  const plain = await listWithShell();
+  const odd = `${directory}=é`;
+  renameSync(directory, odd);
+  directory = odd;
+  const { entries, problems } = await listWithShell();
+  expect(problems).toEqual([]);
+  expect(entries.map(({ companions }) => companions)).toEqual(plain.entries.map(({ companions }) => companions));
 });
