@@ -95,6 +95,25 @@ describe.skipIf(realOvs() === "skip")("the answers of recover", { timeout: 400_0
     await expectSettled(lab, "lost19_1", "since_0");
   });
 
+  it("are offered if the outgrown survivor has lost only a changed value", async () => {
+    const lab = await startWithBackups();
+    await addSets(await lab.leader(), "set", 1);
+    await lab.writeToAll();
+    for (const { file } of lab.servers("nb")) copyFileSync(file, `${file}.snapshot`);
+    const where = [["name", "==", "set_0"]];
+    await (await lab.leader()).transact([
+      { op: "update", table: "Address_Set", where, row: { addresses: "10.9.9.9" } },
+    ]);
+    await expectRun(lab, "backup take", 0);
+    for (const server of lab.servers("nb")) await server.kill();
+    for (const { file } of lab.servers("nb")) copyFileSync(`${file}.snapshot`, file);
+    await Promise.all(lab.servers("nb").map((server) => server.join()));
+    await outgrow(lab, MEMBERS);
+    for (const server of lab.servers("nb")) await server.kill();
+    for (const member of ["m2", "m3"]) rmSync(lab.server(member).file);
+    expect(await answersOf(lab)).toContainEqual(expect.stringContaining("OVN_Northbound"));
+  });
+
   it("keep the cluster that was rolled back on purpose", async () => {
     const lab = await startWithBackups();
     await rollBack(lab, MEMBERS);

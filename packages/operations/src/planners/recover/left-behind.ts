@@ -8,6 +8,7 @@ import { type Copies, type Copy, copyOf, lastWriteOn, sourceOf } from "../../sur
 import { lastIndexOf, type Server } from "../../survey/server.ts";
 import { sidesOf } from "../../survey/sides.ts";
 import { checkedLeader, type Situation } from "../../survey/situation.ts";
+import type { LogComparison, UniqueRows } from "../../survey/survey.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { isAccepted } from "./repair.ts";
 import { contendingFiles } from "./unused-files.ts";
@@ -80,7 +81,7 @@ function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Sour
   const others = (options.clusterBackups?.[key] ?? []).flatMap(({ clusterId, recent = [] }) => {
     if (clusterId === source.clusterId || lineage.wasUndone(clusterId)) return [];
     // The source is a file that a plan has prepared from this cluster, and it has all log entries of these backups.
-    const isCovered = recent.length > 0 && recent.every(({ index = Number.NaN }) => index <= (origin?.index ?? 0));
+    const isCovered = recent.length > 0 && recent.every((backup) => lastIndexIn(backup) <= (origin?.index ?? 0));
     if (clusterId === origin?.clusterId && clusterId === situation.clusterId && isCovered) return [];
     // A cluster that stays on its members is not left behind yet.
     if (kind !== "rebuild" && present.has(clusterId)) return [];
@@ -148,20 +149,33 @@ function backupAhead(situation: Diagnosis, clusterId: string, index: number | un
       acceptance: acceptedMs === undefined ? undefined : { atMs: acceptedMs, index: acceptedIndex },
     });
   const log = options.logs?.[key];
-  // A member's file may well end before a backup does, so its transactions speak only about the backups that it has passed.
-  // A continuous backup can also miss transactions that cancel each other out, so the rows have the last word.
-  const passed = recent
-    .map((one) => ({ ...one, index: one.state?.index ?? one.manifest?.cluster?.index }))
-    .filter(
-      ({ index = 0, manifest }) => log?.clusterId === clusterId && (manifest?.cluster?.indexMax ?? index) <= log.index,
-    )
-    .filter(({ path }) => options.uniqueRows?.[path]?.[clusterId]?.count !== 0);
+  const passed = log?.clusterId === clusterId ? passedBackups(log, recent, options.uniqueRows) : [];
   const answers = [ofServer, check({ index }, recent), log && check(log, passed)];
   const continuity = answers.find((one) => one?.answer === "no");
   if (continuity?.answer !== "no") return [];
   const { path, endMs: lastWriteMs } = continuity.backup;
   const copy = { ...copyOf(situation, clusterId, clusterId, [], nowMs), path, lastWriteMs, clientRows: undefined };
   return [{ ...copy, isDisputed: true, isAheadOfCluster: true, isLossAccepted: false }];
+}
+
+/** Returns the backups about which a member's log can speak. That log may well end before the others do. */
+function passedBackups(
+  log: LogComparison,
+  recent: readonly CatalogueEntry[],
+  uniqueRows: UniqueRows = {},
+): CatalogueEntry[] {
+  const snapshotIndex = log.index + 1 - (log.history?.length ?? 0);
+  // A continuous backup misses transactions that cancel each other out, and a compaction may have ended with one of those.
+  const isExplained = ({ path, state }: CatalogueEntry): boolean =>
+    state !== undefined && snapshotIndex > (state.snapshotIndex ?? 0) && uniqueRows[path]?.[log.clusterId]?.count === 0;
+  return recent
+    .map((backup) => ({ ...backup, index: backup.state?.index ?? backup.manifest?.cluster?.index }))
+    .filter((backup) => lastIndexIn(backup) <= log.index && !isExplained(backup));
+}
+
+/** Returns the highest log index that a backup may have, or NaN if that is not known. */
+function lastIndexIn({ index, manifest }: CatalogueEntry): number {
+  return index === undefined ? Number.NaN : (manifest?.cluster?.indexMax ?? index);
 }
 
 /** Returns the code with which the operator accepts the loss of a copy. */

@@ -26,7 +26,11 @@ import type { Places } from "./places.ts";
 import { clusterBackupsIn, continuityOf, isServing, type SearchedSite, siteCatalogue } from "./site-backups.ts";
 import { asideFiles, handMadeOf, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
-export type ComparedLogs = Map<DatabaseKey, { readonly question: string; readonly answer: LogComparison | undefined }>;
+type ComparedLog = { readonly question: string; readonly atMs: number; readonly answer: LogComparison | undefined };
+export type ComparedLogs = Map<DatabaseKey, ComparedLog>;
+
+/** A file that could not be copied adds no evidence, so a comparison is repeated after this time, in ms. */
+const COMPARISON_MS = 15 * 60_000;
 
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
 export class SiteFiles {
@@ -123,8 +127,9 @@ export class SiteFiles {
     const { clusterId, reference, others, transactions } = asked;
     const ends = others.map(({ name, log }) => [name, log]);
     const question = JSON.stringify([clusterId, reference.name, reference.log.term, ends, transactions]);
-    if (this.#logs.get(situation.key)?.question !== question)
-      this.#logs.set(situation.key, { question, answer: await compareLogs(this.#places, asked) });
+    const [known, atMs] = [this.#logs.get(situation.key), Date.now()];
+    if (known?.question !== question || Math.abs(atMs - known.atMs) > COMPARISON_MS)
+      this.#logs.set(situation.key, { question, atMs, answer: await compareLogs(this.#places, asked) });
   }
 
   /** Counts what clients have stored in each cluster that the members have, if there are several. */
