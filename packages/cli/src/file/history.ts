@@ -1,5 +1,6 @@
 /** `ovnha file history`: every change of one row that a database file holds. */
 import type { Value } from "@ovnha/client/core";
+import { differenceOf } from "@ovnha/client/internal/core";
 import { history, type RowChange } from "@ovnha/dbfile";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -19,6 +20,7 @@ const CHANGES_MAX = 100_000;
 const WHOLE_ELEMENTS_MAX = 20;
 
 type Collection = Extract<Value, object>;
+type Atom = Exclude<Value, object | undefined>;
 
 const HELP = `
 Changes from before the file's last compaction appear as one snapshot.
@@ -98,14 +100,13 @@ function changeText({ kind, index, dateMs, comment, isCommitted, columns }: RowC
 function differenceText(before: Value, after: Value): string | undefined {
   if (typeof before !== "object" || typeof after !== "object") return undefined;
   if (Math.max(before.size, after.size) <= WHOLE_ELEMENTS_MAX) return undefined;
-  const parts = Object.entries({ removed: onlyIn(before, after), added: onlyIn(after, before) })
+  const { removed, added } = differenceOf(before, after);
+  const parts = Object.entries({ removed: partOf(before, removed), added: partOf(after, added) })
     .filter(([, elements]) => elements.size > 0)
     .map(([what, elements]) => `${what} ${listText(elements)}`);
   return `${parts.join(", ")} (now ${after.size})`;
 }
 
-function onlyIn(value: Collection, other: Collection): Collection {
-  if (value instanceof Set) return value.difference(other);
-  const [pairs, others] = [value, other] as [ReadonlyMap<never, never>, ReadonlyMap<never, never>];
-  return new Map(pairs.entries().filter(([key, inner]) => others.get(key) !== inner));
+function partOf(value: Collection, keys: readonly Atom[]): Collection {
+  return value instanceof Map ? new Map(keys.map((key) => [key, value.get(key)])) : new Set(keys);
 }
