@@ -79,6 +79,15 @@ export function recentBackups(
   return [...(previous === undefined ? [] : [previous]), ...later];
 }
 
+/** Returns whether data must continue a backup's log. A backup of a cluster that may not be the site's is still a true copy of it. */
+export function showsRollbacks(
+  backup: CatalogueEntry,
+  { clusterId, atMs }: Subject & { readonly atMs: number },
+): boolean {
+  const isLabelled = backup.kind === "periodic" && backup.trust === "doubtful";
+  return isVerified(backup) || (isLabelled && backup.clusterId === clusterId && backup.endMs < atMs);
+}
+
 /** Of several backups with lost writes, the one with the highest log index has the most. */
 function findRollback(
   served: ServedData,
@@ -87,7 +96,8 @@ function findRollback(
 ): Discontinuity | undefined {
   const own = recent.filter(({ clusterId }) => clusterId === served.clusterId);
   const current = own.filter(({ kind, trust }) => kind !== "emergency" && trust !== "stale");
-  for (const backup of own.filter(isVerified).toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0))) {
+  const trusted = own.filter((backup) => showsRollbacks(backup, served));
+  for (const backup of trusted.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0))) {
     const isRecorded = recordedLosses(current, backup, acceptance).includes("rolled-back");
     const shown =
       acceptance !== undefined && acceptance.atMs >= backup.endMs

@@ -14,6 +14,9 @@ export function chooseContext(site: Site, facts: KeeperFacts): KeeperContext {
   const complete = contextOf(site, facts);
   const files = complete.recovery.flatMap(({ key, clusterId }) => continuousBackupOf(facts, key, clusterId) ?? []);
   if (files.length === 0 || !mayDo(site, "rebuild") || isPossible(complete, "restore")) return complete;
+  // The survivor may have gone back in time, and is then more than a few entries behind.
+  if (complete.recovery.some(({ outcome }) => outcome.questions.some(({ rivals }) => rivals !== undefined)))
+    return complete;
 
   const reduced = contextOf(site, { ...facts, backups: facts.backups?.filter((backup) => !files.includes(backup)) });
   const hasSameClusters = reduced.recovery.every(({ clusterId }, at) => clusterId === complete.recovery[at]?.clusterId);

@@ -1,9 +1,11 @@
 /** Decides which plans have replaced a cluster, and which have only prepared files for that. */
 import type { MemberObservation, Observation } from "@ovnha/cluster/core";
 import { DATABASE_NAMES, diskOf, serverRowOf } from "@ovnha/cluster/internal/core";
-import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
+import { COMMAND_MS, isWrittenAfter } from "./clocks.ts";
+import { hasLeader } from "./clusters.ts";
 import { hostFacts, type SourceFacts } from "./facts.ts";
+import type { Server } from "./server.ts";
 import type { Evidence } from "./survey.ts";
 
 /**
@@ -18,21 +20,33 @@ import type { Evidence } from "./survey.ts";
  */
 export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: Observation): PlanRecord[] {
   return (hosts?.records ?? []).filter((record) => {
-    const { stage, successions, updatedMs, atMs } = record;
+    const { stage, successions, atMs, updatedMs = atMs } = record;
     if (stage === "placed" || stage === "done" || successions.every(({ source }) => source === undefined)) return false;
     if (stage !== "moved") return true;
     // The record reaches this stage just before the first rename, so only the files show whether that has happened.
     const inPlace = membersWithFormerFiles(record, observation);
     const isBackInService = inPlace.some((seen) => {
-      const { clusterId = "", lastWriteMs = 0 } = diskOf(seen)?.file ?? {};
+      const disk = diskOf(seen);
       // A wipe bootstrap restarts by itself, so that is no decision of the operator's.
-      if (record.accidental?.includes(clusterId) === true) return false;
-      return serverRowOf(seen)?.leader === true || lastWriteMs > (updatedMs ?? atMs) + CLOCK_MARGIN_MS;
+      if (record.accidental?.includes(disk?.file?.clusterId ?? "") === true) return false;
+      return (
+        serverRowOf(seen)?.leader === true ||
+        isWrittenAfter(disk?.file?.lastWriteMs, updatedMs + COMMAND_MS, disk?.clockOffsetMs)
+      );
     });
     // A recovery keeps the site's data, so it can be finished if there is no file to rename.
     const needsRename = inPlace.length > 0 || record.kind === "restore";
     return isBackInService || (needsRename && !hasMovedFile(record, hosts));
   });
+}
+
+/**
+ * Returns whether clients have written to the files of these servers after a plan last acted. A plan records its stop just before the
+ * stop commands, and may have been killed between the two, so the writes during those commands do not count.
+ */
+export function wasWrittenSince({ stage, atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
+  const sinceMs = stage === "prepared" || hasLeader(servers) ? updatedMs : updatedMs + COMMAND_MS;
+  return servers.some(({ file, disk }) => isWrittenAfter(file?.lastWriteMs, sinceMs, disk?.clockOffsetMs));
 }
 
 /** A recovery keeps the site's data, so its record names that data at any stage. A restore's source may be any other data. */

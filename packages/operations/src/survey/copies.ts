@@ -3,10 +3,11 @@ import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { CLOCK_MARGIN_MS, type Cluster, combine, type DatabaseEvidence, isSameLine } from "@ovnha/cluster/internal";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { clustersOf, hasLeader } from "./clusters.ts";
-import { isAbandonedRestore } from "./commit-point.ts";
+import { isAbandonedRestore, wasWrittenSince } from "./commit-point.ts";
 import type { Acceptance } from "./identity-records.ts";
 import { savedFiles } from "./file-evidence.ts";
 import type { Lineage } from "./lineage.ts";
+import { ownRowsOf } from "./own-rows.ts";
 import type { Server } from "./server.ts";
 import type { ClusterBackups, Evidence } from "./survey.ts";
 
@@ -22,8 +23,6 @@ type Database = {
 
 /** How long a plan's record stands for the operator's consent, in ms. */
 export const CONSENT_MS = 86_400_000;
-/** How long the stop commands of a plan can leave clients free to write, in ms. */
-const STOP_MS = 30_000;
 
 /** The data of one cluster, in the members' files or in its backups. Times are in ms since 1970. What is undefined is not known. */
 export type Copy = {
@@ -38,7 +37,11 @@ export type Copy = {
   readonly isDisputed: boolean;
   /** It is one backup that has data which its own cluster has lost. */
   readonly isAheadOfCluster?: boolean | undefined;
+  /** It is a file that an abandoned plan has made. */
+  readonly isPrepared?: boolean | undefined;
   readonly beganWithRows: boolean;
+  /** Its files list a member of the source, but the source's files list none of its members. So the source has replaced it there. */
+  readonly wasDisplaced?: boolean | undefined;
   /** A member's log goes back to the cluster's first entry. Backups and compacted logs only show that it began no later. */
   readonly isBeginningKnown: boolean;
   /** For backups, these are the times of the first and the last one. */
@@ -71,6 +74,9 @@ export type Copies = {
   readonly leftBehind: readonly Copy[];
 };
 
+/** The source of a recovery. `index` is the last log index that the plan keeps. */
+export type KeptSource = Copies["source"] & { readonly index: number };
+
 /** Describes the cluster `id` in comparison with the cluster `source`. Without `servers`, it describes the backups. */
 export function copyOf(
   situation: Database,
@@ -82,6 +88,7 @@ export function copyOf(
   const { key, options } = situation;
   const backups = backupsOf(situation, id);
   const facts = options.clusters?.[key]?.[id];
+  const [kept, cluster] = [clusterOf(situation, source, nowMs), clusterOf(situation, id, nowMs)];
   const isInFiles = servers.length > 0;
   const isBeginningKnown = isInFiles && facts?.began !== "unknown";
   const inFilesMs = facts?.lastWriteMs ?? lastWriteOn(servers) ?? (isBeginningKnown ? facts?.bornMs : undefined);
@@ -91,16 +98,17 @@ export function copyOf(
     clusterId: id,
     servers,
     path: backups?.path,
-    isOnSourceLine: isOnLineOf(situation, source, id, nowMs),
+    isOnSourceLine: isOnLineOf(situation, kept, cluster),
     isDisputed: false,
-    beganWithRows: clusterOf(situation, id, nowMs).beganWithRows === true,
+    beganWithRows: cluster.beganWithRows === true,
+    wasDisplaced: lists(cluster, kept) && !lists(kept, cluster),
     isBeginningKnown,
     firstWriteMs: isInFiles ? facts?.bornMs : backups?.firstMs,
     lastWriteMs,
     clientRows: isCounted ? (options.rows?.[key]?.[id] ?? backups?.clientRows) : undefined,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
     size: (isCounted ? sizeOf(situation, id) : undefined) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
-    ownRows: options.uniqueRows?.[id]?.[source]?.count,
+    ownRows: ownRowsOf(key, options, id, source),
     isLossAccepted: hasRecordedConsent(situation, source, id, servers, nowMs),
   };
 }
@@ -124,7 +132,8 @@ export function sourceOf(database: Database, id: string, nowMs: number): Copies[
   };
 }
 
-function lastDecisionMs({ key, evidence, options }: Database, family: readonly string[]): number | undefined {
+/** Returns when an operator last chose one of these clusters. */
+export function lastDecisionMs({ key, evidence, options }: Database, family: readonly string[]): number | undefined {
   const decisions = (evidence.decisions ?? []).filter(({ clusterId }) => family.includes(clusterId));
   const saved = options.history?.databases[DATABASE_NAMES[key]];
   const acceptedMs = family.includes(saved?.clusterId ?? "") ? saved?.acceptedMs : undefined;
@@ -181,11 +190,15 @@ export function lastWriteOn(servers: readonly Server[]): number | undefined {
 }
 
 /** No plan has completed a prepared file's cluster, so only its origin connects it with others. */
-function isOnLineOf(database: Database, source: string, id: string, nowMs: number): boolean {
-  const [kept, other] = [clusterOf(database, source, nowMs), clusterOf(database, id, nowMs)];
+function isOnLineOf(database: Database, kept: Cluster, other: Cluster): boolean {
+  const source = kept.clusterId;
   const origin = database.lineage.originOf(source)?.source?.clusterId;
   const family = origin === undefined ? [] : database.lineage.upTo(origin);
   return isSameLine({ ...kept, ancestors: [...kept.ancestors, ...family, ...database.lineage.upTo(source)] }, other);
+}
+
+function lists({ listed }: Cluster, { members }: Cluster): boolean {
+  return members.some((member) => listed.includes(member));
 }
 
 function isMadeFrom({ lineage }: Database, source: string, id: string): boolean {
@@ -253,16 +266,4 @@ function isDiscardedByAcceptance(database: Database, source: string, id: string,
   const fileMs = lastWriteOn(servers) ?? servers[0]?.file?.modifiedMs;
   const usedMs = servers.length === 0 ? backupsOf(database, id)?.lastMs : fileMs;
   return usedMs !== undefined && usedMs <= acceptedMs + CLOCK_MARGIN_MS;
-}
-
-/**
- * Returns whether clients have written to a cluster after a plan last acted. A plan records its stop just before the stop commands,
- * and may have been killed between the two, so only the writes during those commands are covered. In the later stages, the servers
- * are known to have stopped, so a slightly later write is a difference of clocks.
- */
-export function wasWrittenSince({ stage, atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
-  const aheadMs = Math.max(0, ...servers.map(({ disk }) => disk?.clockOffsetMs ?? 0));
-  const stoppedMs = stage === "stopped" ? Math.min(STOP_MS + aheadMs, CLOCK_MARGIN_MS) : CLOCK_MARGIN_MS;
-  const marginMs = stage === "prepared" || hasLeader(servers) ? 0 : stoppedMs;
-  return (lastWriteOn(servers) ?? updatedMs) > updatedMs + marginMs;
 }

@@ -7,6 +7,7 @@ import { clustersOf, hasLeader } from "./clusters.ts";
 import { fileEvidence } from "./file-evidence.ts";
 import { standaloneAcceptedMs } from "./identity-records.ts";
 import type { Lineage } from "./lineage.ts";
+import { ownRowsOf } from "./own-rows.ts";
 import { recordedEvidence } from "./recorded-evidence.ts";
 import type { Server } from "./server.ts";
 import type { Evidence } from "./survey.ts";
@@ -50,7 +51,7 @@ export function evidenceOf({ key, seen, servers, lineage, options, abandoned }: 
     return {
       ...cluster,
       ancestors: [...ancestors, ...lineage.ancestorsOf(clusterId)],
-      contains: containedIn(clusterId, options),
+      contains: containedIn(key, clusterId, options),
       ...(isAccepted && { confirmedMs: Math.max(firstMs, cluster.confirmedMs ?? firstMs), isOnlyFirst: false }),
     };
   });
@@ -58,6 +59,6 @@ export function evidenceOf({ key, seen, servers, lineage, options, abandoned }: 
 }
 
 /** Returns the sides that have no row that this cluster lacks. */
-function containedIn(clusterId: string, { uniqueRows = {} }: Evidence): string[] {
-  return Object.keys(uniqueRows).filter((id) => uniqueRows[id]?.[clusterId]?.count === 0);
+function containedIn(key: DatabaseKey, clusterId: string, evidence: Evidence): string[] {
+  return Object.keys(evidence.uniqueRows ?? {}).filter((id) => ownRowsOf(key, evidence, id, clusterId) === 0);
 }

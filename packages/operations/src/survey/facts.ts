@@ -242,6 +242,8 @@ export interface RestoreFacts {
   readonly accidental?: readonly string[] | undefined;
   /** Of a restore: the other clusters on the members that a recovery from the same sources would not discard without a flag. */
   readonly contested?: readonly ContestedCluster[] | undefined;
+  /** The members that were written after a source of their own cluster, although their logs are no longer. */
+  readonly diverged?: readonly { readonly database: DatabaseKey; readonly member: string }[] | undefined;
   /** Of a restore: the election timers that the members have now. */
   readonly timers?: readonly MemberTimer[] | undefined;
   /** Of a restore: the relays, which the plan leaves alone. Default: those that the site file marks. */

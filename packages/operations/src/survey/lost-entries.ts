@@ -4,9 +4,10 @@
  */
 import type { CatalogueEntry } from "@ovnha/backup";
 import { beginsLower } from "@ovnha/backup/internal";
+import { COMMAND_MS, isWrittenAfter } from "./clocks.ts";
 import type { SourceFacts } from "./facts.ts";
 import { sharedUntil } from "./file-conditions.ts";
-import { lastIndexOf } from "./server.ts";
+import { lastIndexOf, type Server } from "./server.ts";
 import { mayNeedSource, type Situation } from "./situation.ts";
 
 export type Rollback = {
@@ -68,4 +69,16 @@ export function backupWithLostEntries(situation: Situation): SourceFacts | undef
     .filter(({ database, cid, problems }) => database === key && cid === clusterId && problems.length === 0)
     .filter(({ index = 0, takenMs, startMs = takenMs }) => index > rollback.cutTo && startMs <= untilMs)
     .sort((one, other) => one.takenMs - other.takenMs)[0];
+}
+
+/**
+ * Returns the members that have writes which a saved file of their cluster lacks, although their logs are no longer than that file's.
+ * For example, a backup ends at log index 90. The members return to snapshots at 60, and clients write until 70.
+ */
+export function writtenSince(file: SourceFacts, servers: readonly Server[]): Server[] {
+  // The leader has dated the write, and any member may have been the leader.
+  const offsets = servers.map(({ disk }) => disk?.clockOffsetMs ?? 0);
+  return servers
+    .filter(({ clusterId, log }) => clusterId === file.cid && log.index <= (file.index ?? 0))
+    .filter((server) => isWrittenAfter(server.file?.lastWriteMs, file.takenMs + COMMAND_MS, Math.max(...offsets)));
 }

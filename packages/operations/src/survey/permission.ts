@@ -1,8 +1,11 @@
 /** Decides whether a plan may leave data behind without asking. It looks at the copies, whichever cluster was chosen. */
 import { hasLeader } from "./clusters.ts";
 import type { Copies, Copy } from "./copies.ts";
+import { lastIndexOf } from "./server.ts";
 
 const DAY_MS = 86_400_000;
+/** A start script creates both databases within this time, in ms. */
+const START_MS = 120_000;
 /** A wipe bootstrap with at most this part of the kept rows is small. */
 export const SMALL_PART: number = 1 / 3;
 
@@ -27,10 +30,14 @@ export function unpermittedCopies(copies: Copies): Copy[] {
 /** An unknown time is NaN in these, so that it permits nothing. */
 const REASONS = [isContinued, wasPassedOver, isSmallWipe];
 
-/** The source is at least as new, and it is on the copy's line or has all its rows. */
-function isContinued({ source, sourceHasLeader }: Copies, copy: Copy): boolean {
+/**
+ * The source is at least as new, and it is on the copy's line or has all its rows. The line proves nothing if half of Northbound's
+ * rows are gone, as when an operator has rebuilt the cluster from an old disk.
+ */
+function isContinued({ source, sourceHasLeader, northbound }: Copies, copy: Copy): boolean {
   const isOlder = (copy.lastWriteMs ?? Number.NaN) <= (source.lastWriteMs ?? Number.NaN);
-  if (copy.isOnSourceLine && isOlder && !hasComeBack(source, copy)) return true;
+  const hasShrunk = northbound === undefined && 2 * (source.size ?? Number.NaN) < (copy.size ?? 0);
+  if (copy.isOnSourceLine && isOlder && !hasShrunk && !hasComeBack(source, copy)) return true;
   return copy.ownRows === 0 && !hasLeader(copy.servers) && (isOlder || sourceHasLeader);
 }
 
@@ -40,9 +47,11 @@ function isContinued({ source, sourceHasLeader }: Copies, copy: Copy): boolean {
  */
 function wasPassedOver({ source, northbound }: Copies, copy: Copy): boolean {
   const { servers, lastWriteMs = Number.NaN } = copy;
+  // A backup is compared only with the earlier backups, and a continuous file is trusted even if it is empty.
+  const isCompared = copy.isPrepared !== true && source.size !== 0 && !hasComeBack(source, copy);
   const times = [
     source.decidedMs,
-    hasComeBack(source, copy) ? undefined : source.confirmedMs,
+    isCompared ? source.confirmedMs : undefined,
     northbound === undefined ? undefined : source.lastWriteMs,
   ];
   return servers.length === 0 && times.some((ms = Number.NaN) => lastWriteMs <= ms);
@@ -65,21 +74,40 @@ function hasComeBack({ firstMs = Number.NaN }: Copies["source"], { servers, last
  * it comes from the same wipe as a Northbound that is left behind.
  */
 function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy): boolean {
-  if (copy.isOnSourceLine || copy.beganWithRows) return false;
-  const isSmall = copy.ownRows === 0 || (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
+  if (copy.isOnSourceLine || copy.beganWithRows || copy.wasDisplaced === true) return false;
   // A cluster whose beginning is not known can have begun at any time since the source's last write.
   const earliestMs = copy.isBeginningKnown ? Number.POSITIVE_INFINITY : (source.lastWriteMs ?? Number.NaN);
   const usedMs = (copy.lastWriteMs ?? Number.NaN) - Math.min(copy.firstWriteMs ?? Number.NaN, earliestMs);
   // A member that has bootstrapped alone has a leader too, and a wrong clock can make it look like the original.
   const prevails = sourceHasLeader && source.members >= copy.servers.length;
-  const isRefilled = northbound !== undefined && (prevails || northbound.some((other) => isFromSameWipe(other, copy)));
+  const isSmall =
+    copy.ownRows === 0 ||
+    (copy.size ?? Number.POSITIVE_INFINITY) <= smallSize(source, copy, prevails && copy.servers.length > 0);
+  // The two databases of any installation have their first backups together, but those of a wipe follow the source.
+  const mayFollow = copy.servers.length > 0 || (copy.firstWriteMs ?? Number.NaN) >= (source.lastWriteMs ?? Number.NaN);
+  const isRefilled =
+    northbound !== undefined && (prevails || (mayFollow && northbound.some((other) => isFromSameWipe(other, copy))));
   return (isSmall || isRefilled) && (usedMs < DAY_MS || prevails);
 }
 
-/** Files of one wipe share a member. Backups show only when they began, so they are compared only with each other. */
+/**
+ * Returns how many rows a small wipe bootstrap can have. Backups and compacted logs do not show that a cluster began empty, so it may
+ * be a manual restore, or an earlier installation. Beside an original without a leader, it may then have only as many rows as its
+ * members have log entries, because a cluster that was made from a file gets all its rows with the first one.
+ */
+function smallSize(source: Copies["source"], { isBeginningKnown, servers }: Copy, prevails: boolean): number {
+  const part = (source.size ?? 0) * SMALL_PART;
+  return isBeginningKnown || prevails ? part : Math.min(part, Math.max(0, ...servers.map(lastIndexOf)));
+}
+
+/**
+ * Files of one wipe share a member. Backups show only when they began, so they are compared only with each other. A compacted
+ * Southbound may not have begun empty, so it must not be older than the Northbound, beyond the time that a start script takes.
+ */
 function isFromSameWipe(northbound: Copy, southbound: Copy): boolean {
   const areBackups = northbound.servers.length + southbound.servers.length === 0;
   const shareMember = northbound.servers.some(({ name }) => southbound.servers.some((server) => server.name === name));
-  const apartMs = Math.abs((northbound.firstWriteMs ?? Number.NaN) - (southbound.firstWriteMs ?? Number.NaN));
-  return !northbound.isOnSourceLine && (areBackups || shareMember) && apartMs < DAY_MS;
+  const laterMs = (southbound.firstWriteMs ?? Number.NaN) - (northbound.firstWriteMs ?? Number.NaN);
+  const isClose = laterMs < DAY_MS && laterMs > (southbound.isBeginningKnown ? -DAY_MS : -START_MS);
+  return !northbound.isOnSourceLine && (areBackups || shareMember) && isClose;
 }

@@ -62,8 +62,9 @@ export function otherBranchOf({ key, options }: Situation, { kept, servers, path
 
 function memberFile(situation: Situation, id: string): Side | undefined {
   const server = situation.servers.find((one) => memberSide(situation, one) === id && isUsable(one));
-  // A running server may have its last entries only in its memory.
-  if (server?.clusterId === undefined || server.state === "answers") return undefined;
+  // While a cluster commits, a running server may have its last entries only in its memory.
+  if (server?.clusterId === undefined || (server.state === "answers" && situation.leader !== undefined))
+    return undefined;
   return { ...onMembers([server]), id, kept: { clusterId: server.clusterId, source: server.name }, rows: undefined };
 }
 
@@ -108,13 +109,16 @@ function bestOfCluster(situation: Situation, id: string, others: readonly string
   );
 }
 
-/** Too few files for a quorum are rebuilt, and a rebuild prefers a backup that has more log entries. */
-function isOutrun({ key, options }: Situation, id: string, servers: readonly Server[]): boolean {
+/** Too few files for a quorum are rebuilt, and a rebuild prefers a saved file that has more log entries. */
+function isOutrun({ key, options, prepared, lineage }: Situation, id: string, servers: readonly Server[]): boolean {
   const { recent = [] } = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === id) ?? {};
   const read = savedFiles(key, options).filter(({ cid, problems }) => cid === id && problems.length === 0);
   const indexes = [
     ...recent.map(({ state, manifest }) => state?.index ?? manifest?.cluster?.index),
     ...read.map(({ index }) => index),
+    ...prepared
+      .map((file) => lineage.sourceOfUnused(file))
+      .flatMap((origin) => (origin?.clusterId === id ? origin.index : [])),
   ];
   const lastIndex = Math.max(...servers.map(({ log }) => log.index));
   const isMinority = servers.length < majorityOf(Math.max(...servers.map(({ listed }) => listed.length)));
@@ -148,9 +152,12 @@ function bestSavedFile(situation: Situation, id: string): (SideFile & Pick<Side,
   return { servers: [], at, path, sizeBytes, lastWriteMs: takenMs, rows };
 }
 
-function rowsIn({ key, options }: Situation, { cid = "", at, rows }: SourceFacts): number | undefined {
+function rowsIn({ key, servers, options }: Situation, { cid = "", at, rows }: SourceFacts): number | undefined {
   if (rows !== undefined) return clientRows(key, rows);
-  return at === HERE || options.clusters?.[key]?.[cid]?.isOfBackup === true ? undefined : options.rows?.[key]?.[cid];
+  // A cluster's rows are counted in only one of its files.
+  const isOfOtherFile =
+    at === HERE || clustersOf(servers).has(cid) || options.clusters?.[key]?.[cid]?.isOfBackup === true;
+  return isOfOtherFile ? undefined : options.rows?.[key]?.[cid];
 }
 
 /** Returns a cluster's latest backups as the catalogue knows them. Only a full backup's manifest has row counts. */

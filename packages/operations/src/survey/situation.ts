@@ -13,7 +13,7 @@ import type { DatabaseEvidence } from "@ovnha/cluster/internal";
 import { clustersOf, hasLeader } from "./clusters.ts";
 import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
-import { abandonedPlans, isAbandonedRestore, isPreparedBy } from "./commit-point.ts";
+import { abandonedPlans, isAbandonedRestore, isPreparedBy, wasWrittenSince } from "./commit-point.ts";
 import { memberOf } from "../plan/site.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { SourceFacts } from "./facts.ts";
@@ -232,12 +232,21 @@ export function abandonedRestores({ key, options, abandoned }: Situation): PlanR
   return end < 0 ? plans : plans.slice(0, end);
 }
 
-/** Returns whether an abandoned plan was made from more log entries of the site's cluster than its members have now. */
-export function isBehindOwnPlan({ key, clusterId, servers, abandoned }: Situation): boolean {
-  const lastIndex = Math.max(...servers.filter((server) => server.clusterId === clusterId).map(lastIndexOf));
-  return abandoned
-    .flatMap(({ successions }) => successions)
-    .some(
-      ({ database, source }) => database === key && source?.clusterId === clusterId && (source?.index ?? 0) > lastIndex,
-    );
+/**
+ * Returns the clusters that abandoned plans have made from the site's cluster, and whose data that cluster may have lost since. Its log
+ * is shorter now, or it has gone back into service although a rebuild had seemed necessary.
+ *
+ * For example, two disks are wiped, and the rebuild from the third is interrupted. Then the two members return from old snapshots.
+ */
+export function preparedAhead({ key, clusterId, servers, abandoned }: Situation): string[] {
+  const own = servers.filter((server) => server.clusterId === clusterId);
+  const lastIndex = Math.max(...own.map(lastIndexOf));
+  return abandoned.flatMap((record) => {
+    const isBack =
+      record.kind !== "restore" && record.stage !== "undone" && (hasLeader(own) || wasWrittenSince(record, own));
+    return record.successions
+      .filter(({ database, source }) => database === key && source !== undefined && source.clusterId === clusterId)
+      .filter(({ source }) => isBack || (source?.index ?? 0) > lastIndex)
+      .map(({ to }) => to);
+  });
 }

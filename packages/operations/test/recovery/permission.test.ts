@@ -71,7 +71,12 @@ describe("a second cluster with a quorum", () => {
 
   test("is discarded after a compaction if the original was written within its last day", () => {
     const lastWriteMs = ORIGINAL_MS + 23 * HOUR_MS;
-    expect(planFor(5, { bornMs: lastWriteMs, lastWriteMs }).rebuilt).toHaveLength(2);
+    expect(planFor(2, { bornMs: lastWriteMs, lastWriteMs }).rebuilt).toHaveLength(2);
+  });
+
+  test("is kept after a compaction if it has more rows than log entries, as a manual restore does", () => {
+    const lastWriteMs = ORIGINAL_MS + 23 * HOUR_MS;
+    expect(planFor(200, { bornMs: lastWriteMs, lastWriteMs }).choice?.answers).toHaveLength(2);
   });
 
   test("is discarded at any size if it is recent, and the original has all its named rows", () => {
@@ -112,6 +117,7 @@ describe("a backup of a cluster that no member has", () => {
     ["was refilled", {}],
     ["is of an earlier installation, which no operator has given up", { firstMs: -40 * DAY_MS, lastMs: -20 * DAY_MS }],
     ["may have been in use for days before its only backup", few],
+    ["is small, but may be an earlier installation that had returned", { ...few, ...soonAfter }],
     ["was in use for days", { ...few, firstMs: -3 * DAY_MS }],
   ])("stops a rebuild from an older file if it %s", (_what, backups) => {
     const { steps, blockers } = planFor(backups);
@@ -123,7 +129,6 @@ describe("a backup of a cluster that no member has", () => {
   test.each([
     ["is older than the file, and on its line", { globalRow: "original", firstMs: -40 * DAY_MS, lastMs: -20 * DAY_MS }],
     ["has no rows of clients", { clientRows: 0, firstMs: -3 * DAY_MS }],
-    ["is the small result of a wipe", { ...few, ...soonAfter }],
     [
       "is only a short continuous backup of a wiped site",
       { clientRows: undefined, totalRows: undefined, isRejected: true, ...soonAfter },

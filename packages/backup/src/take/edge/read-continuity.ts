@@ -8,6 +8,7 @@ import {
   type LossAcceptance,
   needsRowComparison,
   recentBackups,
+  showsRollbacks,
   type ServedData,
 } from "../../catalogue/continuity.ts";
 import { directoryStore } from "../../catalogue/edge/read.ts";
@@ -54,7 +55,7 @@ const BUCKET_MS = 20_000;
 export async function readContinuity(running: RunningDatabase, options: ContinuityOptions): Promise<ReadContinuity> {
   // The backups are listed first, so a server that continues them is at least as far, whatever the clocks show.
   const backups = await readSiteBackups(running.database, options);
-  if (!backups.some(isVerified)) return { answer: "yes" };
+  if (!backups.some((backup) => showsRollbacks(backup, { ...running, atMs: Date.now() }))) return { answer: "yes" };
   const served = await readServed(running, backups, options);
   const unaccepted = checkContinuity({ served, backups });
   if (unaccepted.answer === "yes") {
@@ -88,7 +89,9 @@ async function readServed(
 ): Promise<ServedData> {
   const { database, clusterId } = running;
   const unread = { ...running, atMs: Date.now() };
-  const good = recentBackups(unread, backups).filter((one) => one.clusterId === clusterId && isVerified(one));
+  const good = recentBackups(unread, backups).filter(
+    (one) => one.clusterId === clusterId && showsRollbacks(one, unread),
+  );
   const latest = [good.find((one) => !isContinuous(one)), good.find(isContinuous)];
   const transactions = [...new Set(latest.flatMap((backup) => (backup && lastTransactionOf(backup)) ?? []))];
   // Southbound is large, and its row counts only matter for the verification of a backup.

@@ -40,7 +40,8 @@ export function withAnswers(situations: readonly Diagnosis[], decisions: readonl
 
   const southSides = sides[askedAt + 1] ?? [];
   const partners = south === undefined ? [] : allSides(south, southSides);
-  const isSettled = southSides.length === 0 && south?.lostRows.length === 0;
+  // A stopped Southbound can have gone back in time with Northbound, and shows that only when it runs again.
+  const isSettled = southSides.length === 0 && south?.leader !== undefined && south.lostRows.length === 0;
   const needsPartner = south !== undefined && !(isSettled && partners.every(({ id }) => id === south.clusterId));
   const answers = (sides[askedAt] ?? [])
     .map((side, _at, all) => answerFor(asked, side, all, needsPartner ? partnerOf(side, south, partners) : undefined))
@@ -86,11 +87,11 @@ function sidesInQuestion(situation: Situation, questions: readonly Question[]): 
  * presumed data, and so raises no question. But it may be larger than the side that the operator chooses.
  */
 function alsoAtStake(situation: Situation, sides: readonly Side[]): string[] {
-  const { key, accidental, options } = situation;
+  const { key, bootstraps } = situation;
   if (key !== "nb" || !isChoice(sides)) return [];
   const fewestRows = Math.min(...sides.flatMap(({ rows }) => rows ?? []));
-  const bootstraps = accidental.filter((id) => (options.rows?.nb?.[id] ?? 0) > fewestRows * SMALL_PART);
-  return [...bootstraps, ...sides.flatMap((side) => otherBranchOf(situation, side))];
+  const large = sidesOf(situation, bootstraps).filter(({ rows = 0 }) => rows > fewestRows * SMALL_PART);
+  return [...large.map(({ id }) => id), ...sides.flatMap((side) => otherBranchOf(situation, side))];
 }
 
 /** Returns the ID of the data with which a plan would continue. If the site's cluster has left no file, that is the latest saved one. */
@@ -173,8 +174,9 @@ function placeOf({ kept, servers, at, path }: Side): string {
   const cluster = `cluster ${kept.clusterId.slice(0, 8)}`;
   if (servers.length === 0 && at === HERE) return `the backup ${baseName(path)} of ${cluster}`;
   if (servers.length === 0) return `a file of ${cluster} that a repair has left on ${at}`;
-  if (kept.source !== undefined) return `the file of ${cluster} on the stopped member ${at}`;
   const outage = servers.every(({ state }) => state === "stopped") ? "stopped" : "without a leader";
+  if (kept.source !== undefined)
+    return `the file of ${cluster} on the ${outage === "stopped" ? "stopped " : ""}member ${at}`;
   return `${cluster}, ${hasLeader(servers) ? "in service" : outage} on ${namesOf(servers)}`;
 }
 

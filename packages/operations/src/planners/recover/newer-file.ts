@@ -11,19 +11,29 @@ import type { Situation } from "../../survey/situation.ts";
 /** A file's time has whole seconds, and the offset of its host's clock is known only roughly. In ms. */
 const FILE_TIME_MARGIN_MS = 3_000;
 
-/** `lastIndex`: the end of the log with which the cluster goes on. */
-export function guardNewerFile(situation: Situation, repair: MemberRepair, lastIndex: number): MemberRepair {
+/** `lastIndex`: the end of the log with which the cluster goes on. `diverged`: the members that are known to have other entries. */
+export function guardNewerFile(
+  situation: Situation,
+  repair: MemberRepair,
+  lastIndex: number,
+  diverged: readonly Server[] = [],
+): MemberRepair {
   const { server } = repair;
-  if ((repair.kind !== "start" && repair.kind !== "rejoin") || server.clusterId !== situation.clusterId) return repair;
+  const isAtStake =
+    ["start", "rejoin"].includes(repair.kind) || (repair.kind === "healthy" && diverged.includes(server));
+  if (!isAtStake || server.clusterId !== situation.clusterId) return repair;
   const term = isOfReusedTerm(situation, server) ? Number.NaN : server.log.term;
   const missing = server.committed - sharedUntil(situation.leader?.view.status, term, lastIndex);
-  if (missing <= 0 && situation.options.logs?.[situation.key]?.diverged.includes(server.name) !== true) return repair;
+  const hasDiverged =
+    diverged.includes(server) || situation.options.logs?.[situation.key]?.diverged.includes(server.name) === true;
+  if (missing <= 0 && !hasDiverged) return repair;
   // The comparison of the logs does not count the entries.
   const entries = (one: string, many: string): string => (missing > 0 ? plural(missing, one, many) : many);
   const loss = `${entries("committed log entry", "committed log entries")} that only ${server.name} has`;
   const backup = server.flaw === undefined ? undefined : backupWithLostEntries(situation);
   const rival = backup?.path ?? memberSide(situation, server);
-  if (isAccepted(situation, "NEWER_FILE", rival)) return { ...repair, kind: "rejoin", loss };
+  const problem = "problem" in repair ? repair.problem : "Raft log has diverged";
+  if (isAccepted(situation, "NEWER_FILE", rival)) return { ...repair, kind: "rejoin", problem, loss };
   const remedy = [howToKeep(situation, server), "To discard the extra entries instead, add --accept newer-file"];
   const question = ask(
     server,

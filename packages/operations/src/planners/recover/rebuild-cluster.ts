@@ -19,6 +19,7 @@ import { backupLocation } from "./replaced-cluster.ts";
 import { chooseSource, type Chosen } from "./source.ts";
 import { askAboutUnknownAddress } from "./stale-ids.ts";
 import { timeText } from "./time-text.ts";
+import { writtenSince } from "../../survey/lost-entries.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
 import { isDeclaredStopped, isNamedStopped, mayBeStopped } from "../../survey/stopped.ts";
@@ -70,8 +71,11 @@ interface MemberGroups {
 
 function groupMembers(diagnosis: Diagnosis, { source, lastIndex }: Chosen): MemberGroups {
   const { servers, repairs } = diagnosis;
+  // An operator who has chosen the source has given up all other entries.
+  const isRanked = source !== undefined && isSavedFile(source) && Number.isFinite(lastIndex);
+  const diverged = isRanked ? writtenSince(source, servers) : [];
   const isDispensable = (server: Server): boolean =>
-    server.state === "stopped" && server !== source && server.committed <= lastIndex;
+    server.state === "stopped" && server !== source && server.committed <= lastIndex && !diverged.includes(server);
   const away = servers.filter(
     (server) => isNamedStopped(diagnosis, server) && (isDispensable(server) || mayBeStopped(diagnosis, server)),
   );
@@ -79,7 +83,7 @@ function groupMembers(diagnosis: Diagnosis, { source, lastIndex }: Chosen): Memb
   const included = repairs
     .filter((repair) => !away.includes(repair.server) && !foreign.includes(repair))
     .map((repair) => requireAccess(diagnosis, repair))
-    .map((repair) => (repair.server === source ? repair : guardNewerFile(diagnosis, repair, lastIndex)))
+    .map((repair) => (repair.server === source ? repair : guardNewerFile(diagnosis, repair, lastIndex, diverged)))
     .map((repair) => (isDispensable(repair.server) ? offerToLeaveOut(repair) : repair));
   return { included, away, foreign };
 }

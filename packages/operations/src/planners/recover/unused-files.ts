@@ -2,12 +2,13 @@
 import { advised, ovnha, REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import type { PlanRecord } from "../../plan/record.ts";
+import { isSavedFile } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
-import { isPreparedBy } from "../../survey/commit-point.ts";
-import { wasWrittenSince } from "../../survey/copies.ts";
+import { isPreparedBy, wasWrittenSince } from "../../survey/commit-point.ts";
+import { lastDecisionMs } from "../../survey/copies.ts";
 import { hostFacts, type SourceFacts } from "../../survey/facts.ts";
 import { lastIndexOf } from "../../survey/server.ts";
-import { abandonedRestores, mayBeNew, type Situation } from "../../survey/situation.ts";
+import { abandonedRestores, mayBeNew, preparedAhead, type Situation } from "../../survey/situation.ts";
 import { chooseSource } from "./source.ts";
 
 /** Returns the findings about such files. They are questions if Northbound has no data, and otherwise warnings. */
@@ -59,8 +60,9 @@ function mayBeLost(situation: Situation, { cid = "", takenMs }: SourceFacts): bo
 
 function filesOfRebuilds(situation: Situation): SourceFacts[] {
   const { key, clusterId = "", options, lineage, abandoned, prepared } = situation;
-  if (options.accepted?.includes(clusterId) === true || lineage.wasChosen(clusterId)) return [];
-  const rebuilds = abandoned.filter(({ kind }) => kind !== "restore");
+  const isChosen = options.accepted?.includes(clusterId) === true || lineage.wasChosen(clusterId);
+  const chosenMs = isChosen ? (lastDecisionMs(situation, [clusterId]) ?? Number.POSITIVE_INFINITY) : 0;
+  const rebuilds = abandoned.filter(({ kind, atMs }) => kind !== "restore" && atMs > chosenMs);
   return prepared
     .filter((one) => one.database === key && isPreparedBy(rebuilds, one))
     .filter((one) => options.rows?.[key]?.[one.cid ?? ""] !== 0 && !isContinued(situation, one));
@@ -85,8 +87,11 @@ function unusedRebuild(situation: Situation): PlanFinding[] {
 function isContinued(situation: Situation, { cid = "" }: SourceFacts): boolean {
   const { lineage, leader, clusterId = "" } = situation;
   const { clusterId: origin, index = 0 } = lineage.originOf(cid)?.source ?? {};
-  const lastIndex = leader === undefined ? chooseSource(situation).lastIndex : lastIndexOf(leader);
-  return origin !== undefined && lineage.upTo(clusterId).includes(origin) && lastIndex >= index;
+  const { source, lastIndex } =
+    leader === undefined ? chooseSource(situation) : { source: leader, lastIndex: lastIndexOf(leader) };
+  const isSourceInUse = source !== undefined && !isSavedFile(source);
+  const isLonger = origin !== undefined && lineage.upTo(clusterId).includes(origin) && lastIndex >= index;
+  return isLonger && !(isSourceInUse && preparedAhead(situation).includes(cid));
 }
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */

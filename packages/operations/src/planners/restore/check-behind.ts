@@ -79,6 +79,9 @@ function checkLogs(
         command: ovnha("file rank"),
       },
     );
+  const diverged = facts.diverged?.find(({ database }) => database === key);
+  if (diverged !== undefined)
+    report(`${diverged.member} went back to an older log, and has later writes that ${path} lacks`, REMEDY);
   const newer = newerFiles(facts, source);
   const [newest] = newer;
   if (newest === undefined) return;

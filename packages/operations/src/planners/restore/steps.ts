@@ -11,15 +11,13 @@ import { newClusterSteps, thawStep } from "../../steps/new-cluster.ts";
 import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
+import { CONSENT_MS } from "../../survey/copies.ts";
 import { restoredTimerMs } from "../../survey/election-timer.ts";
 import { hadFiles, hostFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { AWAIT_STEP } from "../northbound-first.ts";
 import { presentModels } from "./current.ts";
 import { otherClusters, type Restore, replacedClusters } from "./decide.ts";
-
-/** How long the operator's consent to replace a working cluster lasts. */
-const CONSENT_MS = 24 * 3_600_000;
 
 /** Returns all steps, together with the findings and plan fields for ovn-northd. */
 export function restoreSteps(restore: Restore): NorthdPlan {

@@ -8,11 +8,11 @@ import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
 import {
   checkedLeader,
-  isBehindOwnPlan,
   isBeingReplaced,
   abandonedRestores,
   mayBeNew,
   mayNeedSource,
+  preparedAhead,
   type Situation,
   situationsOf,
 } from "../situation.ts";
@@ -177,9 +177,14 @@ export class SiteFiles {
     const isAlone = present.every((id) => id === clusterId) && situation.alternatives.length === 0;
     // The members may have been started without a file, after a plan had moved the real ones away.
     const hasUnusedRestore = abandonedRestores(situation).length > 0;
+    // An answer for a rival cluster continues with its best file, wherever that is.
+    const hasRival = present.some((id) => id !== clusterId && !situation.bootstraps.includes(id));
     const mayHideFiles =
       asideFiles(situation, hosts).length > 0 &&
-      (hasUnusedRestore || isBehindOwnPlan(situation) || (!lineage.wasChosen(clusterId) && mayBeNew(situation)));
+      (hasUnusedRestore ||
+        hasRival ||
+        preparedAhead(situation).length > 0 ||
+        (!lineage.wasChosen(clusterId) && mayBeNew(situation)));
     // The source of a restore counts like any backup, also if the site file does not name its folder.
     const source = hosts.sources.find(({ database, cid }) => database === key && !present.includes(cid ?? ""));
     if (isAlone && !mayHideFiles && backup === undefined && source === undefined && followed.length === 0) return;

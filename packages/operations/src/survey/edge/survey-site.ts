@@ -10,6 +10,7 @@ import { clustersOf } from "../clusters.ts";
 import { contestedClusters } from "../contested.ts";
 import { memberTimers } from "../election-timer.ts";
 import type { RestoreFacts } from "../facts.ts";
+import { writtenSince } from "../lost-entries.ts";
 import { withSharedIdentity } from "../shared-identity.ts";
 import { type Situation, situationsOf } from "../situation.ts";
 import type { Survey } from "../survey.ts";
@@ -132,7 +133,11 @@ function withRestoreFacts(site: Site, survey: Survey): Survey {
   const references = [...(hosts.references ?? []), ...aside];
   const relays = findRelays(site, survey.observation, survey);
   const contested = contestedClusters(situations, hosts.sources, survey.observation.endedMs);
-  return { ...survey, hosts: { ...hosts, relays, references, clusterIds, accidental, contested, timers } };
+  const diverged = hosts.sources.flatMap((source) => {
+    const { servers = [] } = situations.find(({ key }) => key === source.database) ?? {};
+    return writtenSince(source, servers).map(({ name }) => ({ database: source.database, member: name }));
+  });
+  return { ...survey, hosts: { ...hosts, relays, references, clusterIds, accidental, contested, diverged, timers } };
 }
 
 /** The last backup may predate a rebuild whose record was wiped. The planner sees only the records, so it gets that backup's cluster. */
