@@ -24,7 +24,7 @@ export class Replacement {
 
   /** Runs a step on the operator's machine, up to the first command that fails. */
   async run(step: Step): Promise<Ran> {
-    const blocks = commandBlocks("operate/members.md", "Replace a Kube-OVN master");
+    const blocks = commandBlocks("operate/maintenance.md", "Replace a Kube-OVN master");
     assert.equal(blocks.length, STEPS.length, "the manual has other steps than the trial");
     const script = blocks[STEPS.indexOf(step)]?.join("\n") ?? "";
     const { machine, home } = this.#lab.operator;

@@ -52,7 +52,7 @@ export const REPLACE_MASTERS: Trial = {
 
 /** Runs a block of the manual, with this host in place of the example's. */
 async function runBlock(operator: Operator, name: (typeof BLOCKS)[number], host: Host): Promise<void> {
-  const blocks = commandBlocks("operate/members.md", "Replace a master on plain hosts");
+  const blocks = commandBlocks("operate/maintenance.md", "Replace a master on plain hosts");
   assert.equal(blocks.length, BLOCKS.length, "the manual has other steps than this trial");
   for (const example of blocks[BLOCKS.indexOf(name)] ?? []) {
     const line = example.replace(/@m\d\b/g, `@${host.address}`).replace(/\bm\d\b/g, host.name);
