@@ -48,7 +48,7 @@ test.each(DOCUMENTS)("%s names files and headings that exist", (document) => {
 });
 
 /** Pages that only point to their new place. They remain because the source of a released version names them. */
-const MOVED = ["docs/design/rebuild.md", "docs/reference/progress.md", "docs/reference/rehearsal.md"];
+const MOVED = ["docs/reference/rehearsal.md"];
 const INDEX = "docs/README.md";
 
 const pagesLinkedFrom = (document: string): string[] => linksOf(document).map((link) => targetOf(document, link).path);
