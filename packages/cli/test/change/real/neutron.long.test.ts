@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { ctl, remotes, startNorthd, startOvn } from "../../reports/support.ts";
 
 const NEUTRON = process.env["OVNHA_NEUTRON"];
-const MANUAL = new URL("../../../../../docs/operate/undelete.md", import.meta.url);
+const MANUAL = new URL("../../../../../docs/operate/rows.md", import.meta.url);
 const CONFIG = "--config-file /etc/neutron/neutron.conf --config-file /etc/neutron/plugins/ml2/ml2_conf.ini".split(" ");
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 /** Neutron reports every router port as changed, without comparing it. */
