@@ -1,4 +1,4 @@
-/** `npm run pairs`: runs combinations of faults, and writes docs/reference/pairs.md when it has a result for each. */
+/** `npm run pairs`: runs combinations of faults, and writes packages/testkit/PAIRS.md when it has a result for each. */
 import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ const USAGE = `Usage: npm run pairs -- [OPTIONS] [TEXT...]
 
 Makes faults on labs of hosts, runs "ovnha recover --yes", and asks the oracle.
 Without TEXT, it continues the last run of the same sources, and writes
-docs/reference/pairs.md when every case has a result.
+packages/testkit/PAIRS.md when every case has a result.
 
   TEXT          a case, such as 3:dead+wiped, 5:ghost+dead+hung or 3:disk-fills@put,
                 or the cases whose names contain it, such as ghost, 5: or @
@@ -81,8 +81,8 @@ function writePage(): void {
     `Date: ${new Date().toISOString().slice(0, 10)}. Commit ${commit}, seed ${seed}, Open vSwitch ${version}, ${availableParallelism()} cores.`,
     ...(results.length < all.length ? [`Only ${results.length} of the ${all.length} cases have run.`] : []),
   ];
-  writeFileSync(new URL("../../../../../docs/reference/pairs.md", import.meta.url), pageOf(results, about.join(" ")));
-  console.log("Written: docs/reference/pairs.md");
+  writeFileSync(new URL("../../../PAIRS.md", import.meta.url), pageOf(results, about.join(" ")));
+  console.log("Written: packages/testkit/PAIRS.md");
 }
 
 if (values.write) {

@@ -15,7 +15,7 @@ export const OUTCOMES = ["healthy", "works", "waits", "FAILED", "WORSE"] as cons
 
 export type CaseResult = Verdict & {
   readonly name: string;
-  /** docs/reference/pairs.md explains the words. */
+  /** packages/testkit/PAIRS.md explains the words. */
   readonly outcome: (typeof OUTCOMES)[number];
   /** The duration of the first command, or of both commands if an interruption or a hidden fault needs two. */
   readonly ms: number;

@@ -5,12 +5,12 @@ import { FAULT_NAMES, FAULTS } from "./faults.ts";
 import { type CaseResult, OUTCOMES } from "./run-case.ts";
 
 const METHOD = `These tests check that ovnha recovers from several faults at once, and does not make an outage worse. Each case runs in
-[the host lab](../../packages/testkit/LAB.md), with real sshd, ovn-ctl and ovn-northd on every member, one ovn-controller, and a client that keeps writing.
+[the host lab](LAB.md), with real sshd, ovn-ctl and ovn-northd on every member, one ovn-controller, and a client that keeps writing.
 
 Each fault affects a different member. The details vary pseudo-randomly from case to case: which members are affected, whether a fault
 spares one database, whether services restart, whether a backup exists, and whether ovnha observed the cluster while it was healthy.
 
-Then \`ovnha recover --yes\` runs, and [an independent check](../../packages/testkit/LAB.md#the-oracle) compares the result with doing nothing.
+Then \`ovnha recover --yes\` runs, and [an independent check](LAB.md#the-oracle) compares the result with doing nothing.
 If no fault needs manual action, that one run must restore full health.
 
 Some faults, such as a powered-off host, do need manual action. The first run must still make a database writable if the site file is
@@ -38,7 +38,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }
 
-/** Returns the text of docs/reference/pairs.md. `about` describes the run. */
+/** Returns the text of packages/testkit/PAIRS.md. `about` describes the run. */
 export function pageOf(results: readonly CaseResult[], about: string): string {
   const cells = new Map(results.map(({ name, outcome, ms }) => [name, `${outcome} ${(ms / 1000).toFixed()}`]));
   const cell = (name: string): string => cells.get(name) ?? "";
