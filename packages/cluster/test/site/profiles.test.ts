@@ -9,8 +9,8 @@ import { recognizeProfile } from "../../src/site/which-profile.ts";
 describe.each(PROFILES.map((profile) => [profile.name, profile] as const))("layout %s", (name, profile) => {
   const isOnVolumes = profile.pods?.statefulSets !== undefined;
 
-  test("is in docs/operate/platforms.md", () => {
-    expect(readFileSync(new URL("../../../../docs/operate/platforms.md", import.meta.url), "utf8")).toContain(
+  test("is in docs/operate/site.md", () => {
+    expect(readFileSync(new URL("../../../../docs/operate/site.md", import.meta.url), "utf8")).toContain(
       `| \`${name}\` |`,
     );
   });
