@@ -14,8 +14,9 @@ import { SimulatedSite } from "./simulated-site.ts";
 type Variables = Record<string, string | undefined>;
 
 const IS_MINIO = process.env["OVNHA_S3_SERVER"] !== "seaweedfs";
-const MANUAL = readFileSync(new URL("../../../../docs/design/offsite.md", import.meta.url), "utf8");
-const [SHORT_RECIPE = "", LONG_RECIPE = ""] = [...MANUAL.matchAll(/```sh\n(.*?)```/gs)].map(([, script]) => script);
+const MANUAL = readFileSync(new URL("../../../../docs/operate/backup.md", import.meta.url), "utf8");
+const [, RECIPES = ""] = MANUAL.split("\n### Restore without ovnha\n");
+const [SHORT_RECIPE = "", LONG_RECIPE = ""] = [...RECIPES.matchAll(/```sh\n(.*?)```/gs)].map(([, script]) => script);
 
 let s3: S3Server;
 
