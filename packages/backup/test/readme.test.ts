@@ -1,10 +1,10 @@
-/** docs/library/backup.md names every function that exists. */
+/** docs/library/files.md names every function that exists. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import * as exported from "../src/index.ts";
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
-const page = read("../../../docs/library/backup.md");
+const page = read("../../../docs/library/files.md");
 
 test("the page names every function that users call", () => {
   const users = Object.keys(exported).filter((name) => name !== "BackupError");
@@ -13,7 +13,6 @@ test("the page names every function that users call", () => {
 });
 
 test("the page of ovsdbTool has every method", () => {
-  const toolPage = read("../../../docs/library/ovsdb-tool.md");
   const methods = Object.keys(exported.ovsdbTool()).filter((name) => name !== "engine");
-  expect(methods.filter((name) => !toolPage.includes(`\`${name}(`))).toEqual([]);
+  expect(methods.filter((name) => !page.includes(`\`${name}(`))).toEqual([]);
 });

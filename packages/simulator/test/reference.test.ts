@@ -1,4 +1,4 @@
-/** docs/reference/scenarios.md describes every verb in the words of its file. */
+/** docs/library/simulator.md describes every verb in the words of its file. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { Field } from "../src/scenario/fields.ts";
@@ -10,6 +10,6 @@ test.each(VERB_NAMES)("the row of %s", (name) => {
     ([property, { key }]) => key ?? property,
   );
   const others = all.filter((key) => key !== name).map((key) => `\`${key}\``);
-  const reference = readFileSync(new URL("../../../docs/reference/scenarios.md", import.meta.url), "utf8");
+  const reference = readFileSync(new URL("../../../docs/library/simulator.md", import.meta.url), "utf8");
   expect(reference.split("\n")).toContain(`| \`${name}\` | ${others.join(" ")} | ${about} |`);
 });

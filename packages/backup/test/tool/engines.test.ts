@@ -114,7 +114,7 @@ const COMPARISONS: Record<Method, Comparison> = {
   ),
 };
 
-/** The inputs on which the engines differ. docs/library/ovsdb-tool.md explains each of them. */
+/** The inputs on which the engines differ. docs/library/files.md and packages/dbfile/DIFFERENCES.md explain them. */
 const DIFFERENCES: { [method in Method]?: { [kind in Difference]?: readonly string[] } } = {
   createCluster: { "only native succeeds": ["sb", "left", "uncommitted"] },
   joinCluster: { "only native succeeds": ["serverId"] },

@@ -255,7 +255,7 @@ test("random faults with reused ids: broken, made small, saved", async () => {
 });
 
 test("the reference of the simulator has every verb", () => {
-  const reference = textOf("../../docs/reference/scenarios.md");
+  const reference = textOf("../../docs/library/simulator.md");
   for (const verb of VERB_NAMES) expect(reference).toMatch(new RegExp(`^\\| .*\`${verb}\`.*\\|`, "m"));
 });
 

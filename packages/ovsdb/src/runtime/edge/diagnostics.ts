@@ -54,7 +54,10 @@ export type LatencyEvent = {
   readonly durationMs: number;
 };
 
-/** Channel `ovnha:ovsdb:warning`: something works, but probably not as intended. */
+/**
+ * Channel `ovnha:ovsdb:warning`: something works, but probably not as intended. For example, the server lacks a replicated column,
+ * or the TLS files could not be reloaded. A warning never accompanies a wrong result.
+ */
 export type WarningEvent = {
   /** The `clientName` of the client; undefined for TLS files and listeners, which clients can share. */
   readonly client?: string | undefined;

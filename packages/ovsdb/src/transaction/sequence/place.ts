@@ -1,4 +1,4 @@
-/** Where the clients of a database keep their write keys. docs/design/lost-replies.md gives the reasons for each place. */
+/** Where the clients of a database keep their write keys. */
 import { ValueError } from "../../error/index.ts";
 import type { BaseType, ColumnSchema, DatabaseSchema, TableSchema } from "../../schema/schema.ts";
 import { defaultAtom, encodeAtom } from "../../value/atom.ts";
@@ -21,7 +21,11 @@ export type KeyPlace = WriteKeys & {
 export const KEY_ROW: string = "6f766e68-6100-4000-8000-000000000001";
 export const KEY_ROW_NAME: string = "ovnha_write_keys";
 
-/** In these databases, a key in the single-row table would make ovn-northd or ovn-controller recompute after every write. */
+/**
+ * In these databases, a key in the single-row table would make ovn-northd or ovn-controller recompute after every write. In OVN
+ * 23.03, only a change of an address set spares ovn-northd that. A row of their own also keeps the keys from failing the
+ * optimistic checks of other programs that write `NB_Global.external_ids`.
+ */
 const KNOWN_PLACES = new Map<string, WriteKeys>([
   ["OVN_Northbound", { table: "Address_Set", column: "external_ids" }],
   ["Open_vSwitch", { table: "Queue", column: "external_ids" }],
