@@ -1,5 +1,5 @@
 /**
- * `npm run bench`: measures speed and memory, each beside a rival, and prints a table for docs/benchmarks.md.
+ * `npm run bench`: measures speed and memory, each beside a rival, and prints a table for docs/evidence.md.
  * `npm run bench -- status sync`: only these. Each part is a file beside this one and runs in a process of its own.
  */
 import { spawn, spawnSync } from "node:child_process";

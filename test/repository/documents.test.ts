@@ -47,15 +47,13 @@ test.each(DOCUMENTS)("%s names files and headings that exist", (document) => {
   expect([...broken, ...quoted.filter((path) => !existsSync(join(top, path)))]).toEqual([]);
 });
 
-/** Pages that only point to their new place. They remain because the source of a released version names them. */
-const MOVED = ["docs/reference/rehearsal.md"];
 const INDEX = "docs/README.md";
 
 const pagesLinkedFrom = (document: string): string[] => linksOf(document).map((link) => targetOf(document, link).path);
 
 test("the README links to the index, and the index to every page of the manual", () => {
   expect(pagesLinkedFrom("README.md")).toContain(INDEX);
-  const known = [INDEX, ...MOVED, ...pagesLinkedFrom(INDEX)];
+  const known = [INDEX, ...pagesLinkedFrom(INDEX)];
   expect(DOCUMENTS.filter((path) => path.startsWith("docs/") && !known.includes(path))).toEqual([]);
 });
 

@@ -111,7 +111,7 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
 function refuseBucket(args: readonly string[]): void {
   if (args.some((arg) => arg.startsWith("s3://")))
     throw new UsageError(
-      "this command reads only local files. Download the backup first: https://github.com/ovnha/ovnha/blob/main/docs/design/offsite.md#restore-without-ovnha",
+      "this command reads only local files. Download the backup first: https://github.com/ovnha/ovnha/blob/main/docs/operate/backup.md#download-a-backup",
     );
 }
 

@@ -21,7 +21,7 @@ const HEADINGS: Readonly<Record<(typeof AREAS)[number], string>> = {
 };
 
 const LOG_ONLY =
-  "[Clients or port scans](../operate/restarts.md#errors-caused-by-port-scans) can cause the same log messages.";
+  "[Clients or port scans](../operate/troubleshooting.md#errors-caused-by-port-scans) can cause the same log messages.";
 
 type Summary = Pick<FindingDefinition, "code" | "severity" | "title" | "explanation">;
 

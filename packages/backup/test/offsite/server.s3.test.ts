@@ -15,7 +15,7 @@ type Variables = Record<string, string | undefined>;
 
 const IS_MINIO = process.env["OVNHA_S3_SERVER"] !== "seaweedfs";
 const MANUAL = readFileSync(new URL("../../../../docs/operate/backup.md", import.meta.url), "utf8");
-const [, RECIPES = ""] = MANUAL.split("\n### Restore without ovnha\n");
+const [, RECIPES = ""] = MANUAL.split("\n### Download a backup\n");
 const [SHORT_RECIPE = "", LONG_RECIPE = ""] = [...RECIPES.matchAll(/```sh\n(.*?)```/gs)].map(([, script]) => script);
 
 let s3: S3Server;

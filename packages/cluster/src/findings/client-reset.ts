@@ -4,7 +4,7 @@
  */
 import type { DatapathCounts } from "../observe/surroundings/types.ts";
 
-const NEUTRON_GUIDE = "run neutron-ovn-db-sync-util as described in docs/operate/undelete.md";
+const NEUTRON_GUIDE = "run neutron-ovn-db-sync-util as described in docs/operate/rows.md";
 
 /** Returns the way forward for an operator without a backup. `neutronSteps` says how to run Neutron's synchronization. */
 export function refillAdvice(neutronSteps: string = NEUTRON_GUIDE): string {

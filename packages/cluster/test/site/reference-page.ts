@@ -17,11 +17,11 @@ type Schema = {
 
 const HEAD = `# Keys of the site file
 
-[The site file](../operate/site-file.md) explains the common cases. This page is generated from \`packages/cluster/src/site/schema.ts\`.
+[The site file](../operate/site.md) explains the common cases. This page is generated from \`packages/cluster/src/site/schema.ts\`.
 For an editor, the same is in [site.schema.json](../../packages/cluster/site.schema.json).
 
 Paths are absolute. A command is a list of arguments, such as \`[systemctl, start, my-nb]\`. If a path or a command is left out, the
-[profile](../operate/platforms.md) gives it.
+[profile](../operate/site.md#platforms) gives it.
 `;
 
 function typeOf(schema: Schema): string {

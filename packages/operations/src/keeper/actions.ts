@@ -122,7 +122,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
     ...IMMEDIATE,
     description:
-      "Stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. Northbound is stopped first, so [ovn-northd needs no pause](../design/northd.md). If no member has the original data, the keeper does this only if its `restore` can follow.",
+      "Stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#choose-the-data-to-keep), if it has at most a third of the original cluster's rows. The database files stay in place. Northbound is stopped first, so [ovn-northd needs no pause](../safety.md#protecting-southbound). If no member has the original data, the keeper does this only if its `restore` can follow.",
     allowedBy: ["contain"],
     preconditions: [
       ...ALWAYS,

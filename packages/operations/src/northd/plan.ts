@@ -1,6 +1,6 @@
 /**
  * Adds everything about ovn-northd to a plan. The invariant: no step and no undo passes Southbound's lock to an instance that could
- * write the rows of another Northbound. docs/design/northd.md explains the rules and their limits.
+ * write the rows of another Northbound. docs/safety.md#protecting-southbound explains the rules and their limits.
  */
 import { DATABASE_KEYS, type Site } from "@ovnha/cluster/internal/core";
 import type { Plan, PlanFinding } from "../plan/plan.ts";

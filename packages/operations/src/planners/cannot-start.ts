@@ -54,7 +54,7 @@ export function whyCannotStart(
     return {
       reason: because("its node lacks the label that the ovn-central pod requires"),
       remedy:
-        'put the master label back. If the node is being retired, follow "Replace a Kube-OVN master" in docs/operate/members.md',
+        'put the master label back. If the node is being retired, follow "Replace a Kube-OVN master" in docs/operate/maintenance.md',
     };
   if (kind === "no-replica")
     return {

@@ -104,7 +104,7 @@ export function whyNoFileExchange(
   return isInDatabasePod(member) ? { text, remedy: noFilesRemedy(profile) } : undefined;
 }
 
-/** From this size on, a busy leader can be silent for longer than a joining server waits (docs/operate/members.md). */
+/** From this size on, a busy leader can be silent for longer than a joining server waits (docs/operate/maintenance.md). */
 const LARGE_BYTES = 200e6;
 const HOUR_MS = 3_600_000;
 const hours = (ms: number): string => {

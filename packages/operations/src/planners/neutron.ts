@@ -26,7 +26,7 @@ function syncRemedy(foreignRows: SourceFacts["foreignRows"]): string {
   const detail = counts === undefined ? "" : ` (${counts.sort().join(", ")})`;
   return (
     `do not run Neutron's repair directly, because it can delete the rows of other clients${detail}. ` +
-    'Take a backup, and copy the script from "A Northbound that Neutron shares" in docs/operate/undelete.md to a Neutron server. ' +
+    'Take a backup, and copy the script from "A Northbound that Neutron shares" in docs/operate/rows.md to a Neutron server. ' +
     `There, ${syncSteps("python3 sync-shared.py")}`
   );
 }
@@ -39,7 +39,7 @@ const START_EMPTY =
 /** Returns the last sentences of a refusal that asks for a backup. Only Northbound has them, because ovn-northd refills Southbound. */
 export function withoutBackup(key: DatabaseKey, isRunning: boolean): Advice[] {
   if (key !== "nb") return [];
-  const shared = "if other clients share Northbound, follow docs/operate/undelete.md instead";
+  const shared = "if other clients share Northbound, follow docs/operate/rows.md instead";
   const refill = refillAdvice(`${syncSteps("neutron-ovn-db-sync-util")} (${shared})`);
   const keep = {
     text: "To keep the refilled databases, run {command}",
@@ -49,7 +49,7 @@ export function withoutBackup(key: DatabaseKey, isRunning: boolean): Advice[] {
 }
 
 /** For a Kube-OVN database that Neutron shares, if no Northbound backup was restored. */
-export const KUBE_OVN_NOTE: string = `${KUBE_OVN_DELETES_ACLS}. Use the script from "A Northbound that Neutron shares" in docs/operate/undelete.md, which keeps Kube-OVN's rows`;
+export const KUBE_OVN_NOTE: string = `${KUBE_OVN_DELETES_ACLS}. Use the script from "A Northbound that Neutron shares" in docs/operate/rows.md, which keeps Kube-OVN's rows`;
 
 /** Returns the warnings for a plan that restores these sources, if Neutron manages one of them. */
 export function neutronWarnings(site: Site, sources: readonly SourceFacts[]): PlanFinding[] {

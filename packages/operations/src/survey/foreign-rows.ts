@@ -25,7 +25,7 @@ export function ownershipColumns({ tables }: DatabaseSchema): Map<string, string
 const DROP_GROUP = "neutron_pg_drop";
 const DROP_MATCHES = [`inport == @${DROP_GROUP} && ip`, `outport == @${DROP_GROUP} && ip`];
 
-/** Returns whether Neutron created a row. The script in docs/operate/undelete.md applies the same rule. */
+/** Returns whether Neutron created a row. The script in docs/operate/rows.md applies the same rule. */
 function isNeutrons(table: string, row: AnyRow): boolean {
   const ids = row["external_ids"];
   const keys = ids instanceof Map ? [...ids.keys()] : [];

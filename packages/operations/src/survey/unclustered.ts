@@ -12,7 +12,7 @@ const WORDS: Readonly<Record<string, string>> = {
 /** The remedy for an operator who tries to add members to a standalone database. */
 export const CONVERT_TO_CLUSTER: string =
   "to create a cluster without losing writes, " +
-  'follow "Convert a standalone database to a cluster" in docs/operate/members.md. ' +
+  'follow "Convert a standalone database to a cluster" in docs/operate/maintenance.md. ' +
   "That procedure stops the server before copying its file for `ovnha restore FILE`";
 
 /** Returns a sentence about the layout of a database that is not clustered; undefined for a cluster, and if it is not known. */

@@ -16,6 +16,7 @@ export function hasUnrequestedTag(table: string, row: AnyRow): boolean {
 export function vlanTagWarnings(count = 0): PlanFinding[] {
   if (count === 0) return [];
   const text = `OVN 26.03.2 and later clear the VLAN tag of ${plural(count, "restored port")} without a tag_request`;
-  const remedy = "on those versions, set each such port's tag_request to its earlier tag (see docs/operate/restore.md)";
+  const remedy =
+    "on those versions, set each such port's tag_request to its earlier tag (see docs/operate/recovery.md#vlan-tags)";
   return [{ code: "VLAN_TAGS", text, remedy }];
 }

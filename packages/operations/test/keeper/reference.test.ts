@@ -76,7 +76,7 @@ change a server or a file. The keeper finishes an interrupted action even after 
 |---|---|
 | \`other-operation\` | An operator or another keeper holds the operation lock, or a member is reserved for maintenance with \`ovnha gate\`. If a reservation blocks \`contain\`, the keeper alerts immediately. |
 | \`plan-unfinished\` | An interrupted operation has left the site half changed. The keeper names the command that finishes it. |
-| \`unsafe-plan\` | The [plan simulation](../design/recovery.md#plan-simulation), which runs before every action, found the repair unsafe. |
+| \`unsafe-plan\` | The [plan simulation](../safety.md#plan-simulation), which runs before every action, found the repair unsafe. |
 | \`already-tried\` | The action is needed again, but has reached its attempt limit for the last 24 hours. If it is a repair, no other repair runs either. |
 | \`daily-limit\` | The keeper has reached the \`actionsPerDay\` limit. |
 | \`keeps-failing\` | The last ${BACKOFF.alertAfter} or more attempts were unsuccessful. The keeper alerts and keeps trying. |
@@ -91,13 +91,13 @@ The keeper logs each state and reason once per outage. It also logs these events
 |---|---|
 | \`no-quorum\`, \`quorum\` | A database has lost or regained its quorum. This is reported immediately. |
 | \`rescued\` | An emergency backup was saved and verified. |
-| \`backed-up\` | The [first full backup of a new cluster](../operate/keeper.md#the-backup-of-a-new-cluster) was taken and verified. |
+| \`backed-up\` | The [first full backup of a new cluster](../operate/keeper.md#backups-that-the-keeper-takes) was taken and verified. |
 | \`step\` | A repair step begins. This event is not sent to the webhook. |
 | \`done\` | An action succeeded. The text says what was lost. |
 | \`refused\` | An action stopped before it changed a server or a file, or was undone. It will be retried. |
 | \`failed\` | An action stopped after a change. A server may be left stopped. |
 | \`protection-lost\`, \`protection-restored\` | A [service that protects the site](../operate/monitoring.md#check-the-protection) has stopped working, or works again. |
-| \`warning\` | The backup directory or the keeper's state directory is in RAM, so a reboot erases it. The webhook also gets this event after [failed deliveries](../operate/monitoring.md#failed-deliveries). |
+| \`warning\` | The backup directory or the keeper's state directory is in RAM, so a reboot erases it. The webhook also gets this event after [failed deliveries](../operate/monitoring.md#deliver-the-keepers-alerts). |
 | \`error\` | The keeper itself has a problem, such as an unwritable directory, or a backup of its own that has failed. |
 
 \`keeper.webhook\` receives the keeper's events and every [state](../operate/keeper.md#states) except \`waiting\`. Retries of an action do not

@@ -1,6 +1,6 @@
 /**
  * No plan and no undo lets ovn-northd erase Southbound where doing nothing would not. Each simulated run also checks what happens if
- * ovnha dies after a step, and the odd runs undo the plan after each step in turn. docs/design/northd.md lists the exceptions.
+ * ovnha dies after a step, and the odd runs undo the plan after each step in turn. docs/safety.md lists the exceptions.
  */
 import type { Site } from "@ovnha/cluster/internal/core";
 import { sampleSize } from "@ovnha/testkit/sample-size";

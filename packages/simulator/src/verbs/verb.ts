@@ -21,7 +21,7 @@ export type StepContext = {
 
 export type Verb<Name extends string, Params> = {
   readonly name: Name;
-  /** What it does, for docs/reference/scenarios.md and the JSON Schema. */
+  /** What it does, for docs/library/simulator.md and the JSON Schema. */
   readonly about: string;
   /** The value of the verb's own key if there is no choice, as in `transfer: leader`. */
   readonly only?: string;

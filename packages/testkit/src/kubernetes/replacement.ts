@@ -1,4 +1,4 @@
-/** Runs the commands of "Replace a Kube-OVN master" in docs/operate/members.md. */
+/** Runs the commands of "Replace a Kube-OVN master" in docs/operate/maintenance.md. */
 import assert from "node:assert/strict";
 import { finished, type Ran } from "../lab/hub.ts";
 import { commandBlocks } from "../lab/manual.ts";

@@ -262,7 +262,7 @@ export class Lab implements AsyncDisposable {
 
 /**
  * Returns the smallest majority of the hosts, at random, so that any host can become the first leader.
- * Some releases count a late pre-vote as a vote, and can elect two leaders (docs/verification.md). In a bare majority no pre-vote is late,
+ * Some releases count a late pre-vote as a vote, and can elect two leaders (docs/evidence.md). In a bare majority no pre-vote is late,
  * because a candidate needs them all.
  */
 function bareMajorityOf(hosts: readonly Host[]): Host[] {

@@ -21,8 +21,8 @@ test.skipIf(realOvs() === "skip")("the procedure loses no write on a site in use
   startNorthd(lab, "m1");
   const writer = startWriter(lab.server("m1"), "client");
   await expectTranslation(lab, "standalone");
-  expect(await expectRun(lab, "join m2 --yes", 1)).toContain("members.md");
-  expect(await expectRun(lab, "recover --yes", 1)).toContain("members.md");
+  expect(await expectRun(lab, "join m2 --yes", 1)).toContain("maintenance.md");
+  expect(await expectRun(lab, "recover --yes", 1)).toContain("maintenance.md");
 
   const copies: string[] = [];
   for (const server of standalone) {

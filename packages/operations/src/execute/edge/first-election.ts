@@ -1,6 +1,6 @@
 /**
  * Makes a new cluster elect its first leader without waiting for the election timer, also after a split vote. If the messages
- * do not arrive, the timer elects a leader. See docs/design/recovery.md.
+ * do not arrive, the timer elects a leader. See packages/operations/DESIGN.md#the-first-election.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";

@@ -24,7 +24,7 @@ export const membersVisible: Precondition<unknown> = {
 
 export const liveMembersVisible: Precondition<unknown> = {
   code: "members-visible",
-  rule: "The keeper has read every member that answers it or another member. Such a host may run a second cluster. A completely silent host is no obstacle, unless [it could mislead ovn-northd](../design/northd.md#unreachable-members).",
+  rule: "The keeper has read every member that answers it or another member. Such a host may run a second cluster. A completely silent host is no obstacle, unless [it could mislead ovn-northd](../safety.md#protecting-southbound).",
   violations: ({ repairs }) =>
     aboutMembers(
       repairs.flatMap((decision) => unreadServers(decision).filter((server) => isAlive(decision, server))),

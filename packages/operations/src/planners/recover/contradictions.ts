@@ -44,7 +44,7 @@ function replacementSteps({ name, member }: Server, isListed: boolean): Sentence
     ? { text: "remove it with {command}, then", command: ovnha("kick", "all", name), needs: "earlier-steps" }
     : [];
   return member.tools.kind === "pod"
-    ? [kick, "replace the node as described in docs/operate/members.md"]
+    ? [kick, "replace the node as described in docs/operate/maintenance.md"]
     : [
         kick,
         {

@@ -17,7 +17,7 @@ import { flawOf } from "../../survey/file-conditions.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { aboutMembers } from "./repair.ts";
 
-const MANUAL = '"Repair an interconnection database" in docs/operate/platforms.md';
+const MANUAL = '"Repair an interconnection database" in docs/operate/site.md';
 
 /** Returns whether a database is down, split, or lacks a member. */
 export function needsRepair({ health, quorum, asked }: DatabaseVerdict): boolean {

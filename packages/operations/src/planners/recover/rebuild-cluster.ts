@@ -287,6 +287,6 @@ function keepStopped(away: readonly Server[]): PlanFinding {
   return {
     code: "LEFT_OUT",
     text: `${namesOf(away)}: left out of the rebuilt cluster`,
-    remedy: `${whenBack}. If it is permanently gone, add a new member in its place (see docs/operate/members.md)`,
+    remedy: `${whenBack}. If it is permanently gone, add a new member in its place (see docs/operate/maintenance.md)`,
   };
 }

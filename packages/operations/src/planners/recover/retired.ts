@@ -17,7 +17,7 @@ export function leaveRetired({ platform }: Site, { judged }: Situation, repair: 
   if (isOutage && state !== "stopped") return repair;
   const remedy = isOutage
     ? `to use its vote and its data, move the master label back from its successor, and delete the successor's ovn-central pod. To rebuild from another member's file that is at least as recent, add --stopped ${name}`
-    : 'finish the steps under "Replace a Kube-OVN master" in docs/operate/members.md';
+    : 'finish the steps under "Replace a Kube-OVN master" in docs/operate/maintenance.md';
   return ask(
     repair.server,
     "retired (its Node was deleted or has lost the master label)",

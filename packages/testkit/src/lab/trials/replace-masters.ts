@@ -1,4 +1,4 @@
-/** Follows "Replace a master on plain hosts" in docs/operate/members.md until no original host is left, and then wipes the site. */
+/** Follows "Replace a master on plain hosts" in docs/operate/maintenance.md until no original host is left, and then wipes the site. */
 import assert from "node:assert/strict";
 import { cpSync, writeFileSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";

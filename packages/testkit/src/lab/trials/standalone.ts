@@ -1,4 +1,4 @@
-/** Follows "Convert a standalone database to a cluster" in docs/operate/members.md. */
+/** Follows "Convert a standalone database to a cluster" in docs/operate/maintenance.md. */
 import { writeFileSync } from "node:fs";
 import { type Lab, writeStartOptions } from "../lab.ts";
 import { KEYS } from "../server.ts";
@@ -41,7 +41,7 @@ export const STANDALONE_TO_CLUSTER: Trial = {
     operator.describe(lab.members);
     for (const command of [["join", "m2"], ["recover"]]) {
       const { output } = await operator.ovnha([...command, "--yes"]);
-      if (!output.includes("members.md")) throw new Error(`ovnha ${command[0]} does not name the procedure`);
+      if (!output.includes("maintenance.md")) throw new Error(`ovnha ${command[0]} does not name the procedure`);
     }
     const ssh = `ssh root@${lab.member("m1").address}`;
     const stopAndCopy = [

@@ -1,4 +1,4 @@
-/** The procedure of docs/operate/upgrade-ovn.md, from the installed release to that in OVNHA_LAB_UPGRADE. */
+/** The procedure of docs/operate/maintenance.md, from the installed release to that in OVNHA_LAB_UPGRADE. */
 import type { Host } from "../host.ts";
 import type { Lab } from "../lab.ts";
 import { newerFolder } from "../machine.ts";

@@ -1,4 +1,4 @@
-/** The ways to restore ovnha's own backups: docs/operate/restore.md, backup.md and continuous-backup.md. */
+/** The ways to restore ovnha's own backups: docs/operate/recovery.md and docs/operate/backup.md. */
 import { BOTH, BOTH_EARLY, type Group, NORTHBOUND_EARLY } from "./form.ts";
 
 const BROTLI = "node -e 'process.stdout.write(zlib.brotliCompressSync(fs.readFileSync(0)))'";

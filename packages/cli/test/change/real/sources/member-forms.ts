@@ -1,4 +1,4 @@
-/** The ways to restore a member's database file or its log: docs/operate/restore.md and docs/reference/backup-files.md. */
+/** The ways to restore a member's database file or its log: docs/operate/recovery.md and docs/operate/backup.md. */
 import { BOTH, type Group, NORTHBOUND_EARLY } from "./form.ts";
 
 export const MEMBER_FILES: Group = {

@@ -1,4 +1,4 @@
-/** The ways to restore that docs/operate/offsite.md documents, with a real S3 server. */
+/** The ways to restore from the off-site copy that docs/operate/backup.md documents, with a real S3 server. */
 import { realOvs } from "@ovnha/testkit";
 import { realS3, type S3Server, startS3Server } from "@ovnha/testkit/s3";
 import { afterAll, beforeAll, beforeEach, describe } from "vitest";

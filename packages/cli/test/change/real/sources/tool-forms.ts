@@ -1,4 +1,4 @@
-/** The ways to restore what the tools of Open vSwitch write: docs/reference/backup-files.md and docs/operate/members.md. */
+/** The ways to restore what the tools of Open vSwitch write: docs/operate/backup.md and docs/operate/maintenance.md. */
 import { BOTH, type Group, NORTHBOUND_EARLY } from "./form.ts";
 
 export const TOOL_OUTPUT: Group = {
