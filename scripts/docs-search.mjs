@@ -5,14 +5,23 @@ import * as pagefind from "pagefind";
 const SEPARATOR = " › ";
 /** Makes a word in the manual, which has the weight 1, rank above the many properties of the same name. */
 const API_WEIGHT = 0.5;
+/** Makes the reference pages, the changelog and the notes for maintainers rank below the guides. */
+const BACKGROUND_WEIGHT = 0.5;
+const GUIDE = /^docs\/(operate\/|library\/|getting-started|client-tutorial|concepts)/;
 
 const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
 const metadata = (key, html) => `<p data-pagefind-meta="${key}" data-pagefind-ignore>${html}</p>`;
+
+const guideContent = (title, body) => `<h2 data-pagefind-meta="title">${title}</h2>${body}`;
+/** Pagefind ranks a match in a title much higher, whatever its weight, so this heading is not marked as one. */
+const backgroundContent = (title, body) =>
+  `<p data-pagefind-meta="heading">${title}</p><div data-pagefind-weight="${BACKGROUND_WEIGHT}">${body}</div>`;
 
 /** Splits a page of the manual at its headings. Each entry's `place` lists `path` and the headings above it. */
 export function sectionEntries({ url, path, html }) {
   const sections = html.matchAll(/<h([1-6]) id="([^"]+)"[^>]*>(.*?)<\/h\1>(.*?)(?=<h[1-6] id=|$)/gs);
   const headings = [];
+  const contentOf = GUIDE.test(url) ? guideContent : backgroundContent;
   return [...sections].map(([, level, anchor, heading, body]) => {
     const title = heading.replace(/<[^>]+>/g, "");
     headings.length = level - 1;
@@ -23,7 +32,7 @@ export function sectionEntries({ url, path, html }) {
       place,
       // Many pages have a section of the same name.
       prefix: level === "1" ? "" : `${escaped(path.at(-1))}:`,
-      html: `<h2 data-pagefind-meta="title">${title}</h2>${body}`,
+      html: contentOf(title, body),
     };
   });
 }

@@ -1,4 +1,5 @@
 // Gives each function, as its example, the shortest program of the manual or a package's README that imports it.
+// In return, a guide links to the reference of each function below the first of its programs that imports it.
 // scripts/published.mjs type-checks and runs those programs, which it would not do for an example in a doc comment.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -62,6 +63,23 @@ function addExample(signature, programs) {
   if (links.length > 0) signature.comment.blockTags.push(new CommentTag("@see", links));
 }
 
+/** Puts links to the reference below each program of a page, for the functions that no earlier program has imported. */
+function addReferenceLinks(project, document) {
+  const text = (words) => ({ kind: "text", text: words });
+  const linked = new Set();
+  document.content = document.content.flatMap((part) => {
+    if (part.kind !== "code" || !part.text.startsWith("```ts\n")) return part;
+    const functions = new Set(importedSignatures(project, part.text).map(({ parent }) => parent)).difference(linked);
+    if (functions.size === 0) return part;
+    for (const target of functions) linked.add(target);
+    const links = [...functions].flatMap((target, index) => [
+      text(index === 0 ? "API reference: " : ", "),
+      { kind: "inline-tag", tag: "@linkcode", text: target.name, target },
+    ]);
+    return [part, text("\n\n<small>"), ...links, text("</small>")];
+  });
+}
+
 export function load(application) {
   application.converter.on("end", ({ project }) => {
     const uses = new Map();
@@ -69,6 +87,7 @@ export function load(application) {
       for (const signature of importedSignatures(project, program.block))
         uses.set(signature, [...(uses.get(signature) ?? []), program]);
     for (const [signature, programs] of uses) addExample(signature, programs);
+    for (const document of project.documents) addReferenceLinks(project, document);
 
     for (const [module, names] of Object.entries(MAIN_FUNCTIONS))
       for (const name of names.filter((each) => !uses.has(signatureOf(project, module, each))))

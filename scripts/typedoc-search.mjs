@@ -6,7 +6,7 @@ import { groupOf } from "./typedoc-manual.mjs";
 const CONTROLS = `<pagefind-input placeholder="Search the manual and the API"></pagefind-input>
 <pagefind-summary></pagefind-summary>
 <pagefind-results max-results="100"><script type="text/pagefind-template"><li class="search-result">
-<a href="{{ url | safeUrl }}">{{ meta.prefix }}<wbr>{{#if meta.name}}{{ meta.name }}{{:else}} {{ meta.title }}{{/if}}</a>
+<a href="{{ url | safeUrl }}">{{ meta.prefix }}<wbr>{{#if meta.name}}{{ meta.name }}{{:else}} {{ meta.title }}{{ meta.heading }}{{/if}}</a>
 <small>{{ meta.place }}</small>
 <p>{{+ excerpt +}}</p>
 </li></script></pagefind-results>`;

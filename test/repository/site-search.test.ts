@@ -22,12 +22,14 @@ const GUIDE = `<h1 id="client">The OVSDB client</h1><p>Runs transactions.</p>
 <h2 id="connect">Connect</h2><h3 id="tls">TLS</h3><p>Pass the certificates.</p>
 <h2 id="monitor">Monitor</h2><p>A replica is a cache.</p>
 <h3 id="conditional">Conditional monitoring<a href="#conditional"></a></h3><p>The server sends the matching rows.</p>`;
+const EVIDENCE = `<h1 id="benchmarks">Benchmarks</h1><h2 id="tls">TLS</h2><p>The cost of TLS.</p>`;
 
-test("a search finds sections and API names, each with its place and an excerpt", async () => {
+test("a search finds sections and API names, each with its place and an excerpt, and guides first", async () => {
   const site = mkdtempSync(join(tmpdir(), "ovnha-search-"));
   onTestFinished(() => rmSync(site, { recursive: true }));
   await writeSearchIndex(site, [
-    ...sectionEntries({ url: "client.html", path: ["Learn", "The client"], html: GUIDE }),
+    ...sectionEntries({ url: "docs/library/client.html", path: ["Learn", "The client"], html: GUIDE }),
+    ...sectionEntries({ url: "docs/evidence.html", path: ["Evaluate", "Benchmarks"], html: EVIDENCE }),
     apiEntry({
       url: "Database.html#trylock",
       path: ["ovsdb", "Database"],
@@ -42,10 +44,14 @@ test("a search finds sections and API names, each with its place and an excerpt"
 
   expect(search("conditional monitoring")).toMatchObject([
     {
-      url: "/ovnha/client.html#conditional",
+      url: "/ovnha/docs/library/client.html#conditional",
       meta: { prefix: "The client:", title: "Conditional monitoring", place: "Learn › The client › Monitor" },
       excerpt: expect.stringContaining("the matching rows"),
     },
+  ]);
+  expect(search("TLS")).toMatchObject([
+    { url: "/ovnha/docs/library/client.html#tls" },
+    { url: "/ovnha/docs/evidence.html#tls", meta: { heading: "TLS" } },
   ]);
   expect(search("tryLock")).toMatchObject([
     {
