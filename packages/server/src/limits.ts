@@ -1,4 +1,7 @@
-/** What clients can make the server keep. ovsdb-server has no such limits. docs/library/test-server.md says what happens beyond each. */
+/**
+ * What clients can make the server keep. ovsdb-server has no such limits. Beyond the limits of connections, total memory, a request or
+ * unread messages, the server closes a connection. Beyond the others, it replies `resources exhausted`.
+ */
 
 const MIB = 1024 * 1024;
 
