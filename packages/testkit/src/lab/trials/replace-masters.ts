@@ -1,4 +1,4 @@
-/** Follows "Replace a master on plain hosts" in docs/operate/members.md until no original host is left, and then wipes the site. */
+/** Follows "Replace a master on plain hosts" in docs/operate/maintenance.md until no original host is left, and then wipes the site. */
 import assert from "node:assert/strict";
 import { cpSync, writeFileSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
@@ -52,7 +52,7 @@ export const REPLACE_MASTERS: Trial = {
 
 /** Runs a block of the manual, with this host in place of the example's. */
 async function runBlock(operator: Operator, name: (typeof BLOCKS)[number], host: Host): Promise<void> {
-  const blocks = commandBlocks("operate/members.md", "Replace a master on plain hosts");
+  const blocks = commandBlocks("operate/maintenance.md", "Replace a master on plain hosts");
   assert.equal(blocks.length, BLOCKS.length, "the manual has other steps than this trial");
   for (const example of blocks[BLOCKS.indexOf(name)] ?? []) {
     const line = example.replace(/@m\d\b/g, `@${host.address}`).replace(/\bm\d\b/g, host.name);
