@@ -159,13 +159,14 @@ function isRuledOutBy(
 
 /**
  * A cluster carries an earlier one on if it has all its named rows. A backup never takes the place of a member's file for that reason.
- * If the members have both clusters, and both have the same rows, the other rules decide.
+ * If both have the same rows, and the members have both or neither, the other rules decide.
  *
  * For example, an operator repairs a wipe with `ovsdb-client restore`. That gives every row a new UUID, but loses none.
  */
 function carriesOn(cluster: Cluster, earlier: Cluster): boolean {
   if (!cluster.contains.includes(earlier.clusterId) || earlier.hasLeader) return false;
-  if (isPresent(earlier) && (!isPresent(cluster) || earlier.contains.includes(cluster.clusterId))) return false;
+  if (isPresent(earlier) && !isPresent(cluster)) return false;
+  if (isPresent(earlier) === isPresent(cluster) && earlier.contains.includes(cluster.clusterId)) return false;
   return cluster.hasLeader === true || (cluster.lastMs ?? Number.NaN) > (earlier.lastMs ?? Number.NaN);
 }
 

@@ -42,11 +42,16 @@ export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: 
 
 /**
  * Returns whether clients have written to the files of these servers after a plan last acted. A plan records its stop just before the
- * stop commands, and may have been killed between the two, so the writes during those commands do not count.
+ * stop commands, and may have been killed between the two, so the writes during those commands do not count. While a cluster
+ * can still commit, not even a clock that is ahead excuses a write.
  */
 export function wasWrittenSince({ stage, atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
-  const sinceMs = stage === "prepared" || hasLeader(servers) ? updatedMs : updatedMs + COMMAND_MS;
-  return servers.some(({ file, disk }) => isWrittenAfter(file?.lastWriteMs, sinceMs, disk?.clockOffsetMs));
+  const mayRun = stage === "prepared" || hasLeader(servers);
+  return servers.some(({ file, disk: { clockOffsetMs = 0 } = {} }) =>
+    mayRun
+      ? isWrittenAfter(file?.lastWriteMs, updatedMs, Math.min(0, clockOffsetMs))
+      : isWrittenAfter(file?.lastWriteMs, updatedMs + COMMAND_MS, clockOffsetMs),
+  );
 }
 
 /** A recovery keeps the site's data, so its record names that data at any stage. A restore's source may be any other data. */

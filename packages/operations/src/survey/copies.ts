@@ -44,7 +44,7 @@ export type Copy = {
   readonly wasDisplaced?: boolean | undefined;
   /** A member's log goes back to the cluster's first entry. Backups and compacted logs only show that it began no later. */
   readonly isBeginningKnown: boolean;
-  /** For backups, these are the times of the first and the last one. */
+  /** For backups, these are the times of the first and the last one, unless a plan has seen the cluster earlier. */
   readonly firstWriteMs: number | undefined;
   readonly lastWriteMs: number | undefined;
   readonly clientRows: number | undefined;
@@ -103,7 +103,9 @@ export function copyOf(
     beganWithRows: cluster.beganWithRows === true,
     wasDisplaced: lists(cluster, kept) && !lists(kept, cluster),
     isBeginningKnown,
-    firstWriteMs: isInFiles ? facts?.bornMs : backups?.firstMs,
+    firstWriteMs: isInFiles
+      ? facts?.bornMs
+      : backups && Math.min(backups.firstMs, ...timesOfPlansAgainst(situation, id)),
     lastWriteMs,
     clientRows: isCounted ? (options.rows?.[key]?.[id] ?? backups?.clientRows) : undefined,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
@@ -138,6 +140,11 @@ export function lastDecisionMs({ key, evidence, options }: Database, family: rea
   const saved = options.history?.databases[DATABASE_NAMES[key]];
   const acceptedMs = family.includes(saved?.clusterId ?? "") ? saved?.acceptedMs : undefined;
   return latest([...decisions.map(({ atMs }) => atMs), acceptedMs]);
+}
+
+function timesOfPlansAgainst({ options }: Database, id: string): number[] {
+  const records = options.hosts?.records ?? [];
+  return records.filter(({ successions }) => successions.some(({ from }) => from.includes(id))).map(({ atMs }) => atMs);
 }
 
 function lastConfirmationMs(database: Database, family: readonly string[], nowMs: number): number | undefined {

@@ -60,6 +60,15 @@ export function otherBranchOf({ key, options }: Situation, { kept, servers, path
   return furthest === undefined ? [] : [furthest.path];
 }
 
+/** Returns the sides of the stopped members whose files have more committed entries than the leader of their cluster. */
+export function membersAhead(situation: Situation, { servers }: Side): string[] {
+  const leader = servers.find((server) => hasLeader([server]));
+  if (leader === undefined) return [];
+  return servers
+    .filter(({ state, committed }) => state === "stopped" && committed > lastIndexOf(leader))
+    .map((server) => memberSide(situation, server));
+}
+
 function memberFile(situation: Situation, id: string): Side | undefined {
   const server = situation.servers.find((one) => memberSide(situation, one) === id && isUsable(one));
   // While a cluster commits, a running server may have its last entries only in its memory.

@@ -15,7 +15,7 @@ import { clustersOf, hasLeader } from "../../survey/clusters.ts";
 import { savedFiles } from "../../survey/file-evidence.ts";
 import { SMALL_PART } from "../../survey/permission.ts";
 import { namesOf } from "../../survey/server.ts";
-import { otherBranchOf, type Side, sidesOf } from "../../survey/sides.ts";
+import { membersAhead, otherBranchOf, type Side, sidesOf } from "../../survey/sides.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { ClusterFacts } from "../../survey/survey.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -76,9 +76,9 @@ function isUnsettled(decision: Decision): boolean {
 function sidesInQuestion(situation: Situation, questions: readonly Question[]): Side[] {
   const rivals = questions.flatMap(({ rivals = [] }) => rivals);
   if (rivals.length === 0) return [];
-  const ids = [ownSide(situation), rivals, situation.alternatives].flat();
-  const named = sidesOf(situation, ids);
-  const sides = sidesOf(situation, [...ids, ...alsoAtStake(situation, named)]);
+  const asked = [ownSide(situation), rivals, situation.alternatives].flat();
+  const ids = [...asked, ...sidesOf(situation, asked).flatMap((side) => membersAhead(situation, side))];
+  const sides = sidesOf(situation, [...ids, ...alsoAtStake(situation, sidesOf(situation, ids))]);
   return sides.filter((side) => !sides.some((other) => isOutdatedBy(situation, side, other)));
 }
 
