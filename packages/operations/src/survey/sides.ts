@@ -142,7 +142,7 @@ function onMembers(servers: readonly Server[]): SideFile {
   return { servers, at: newest?.name ?? "", path, sizeBytes, lastWriteMs };
 }
 
-type SavedFile = Pick<SourceFacts, "at" | "path" | "sizeBytes" | "takenMs"> & Pick<Side, "rows">;
+type SavedFile = Pick<SourceFacts, "at" | "path" | "sizeBytes" | "takenMs" | "index"> & Pick<Side, "rows">;
 
 function bestSavedFile(situation: Situation, id: string): (SideFile & Pick<Side, "rows">) | undefined {
   const { key, options, prepared, lineage } = situation;
@@ -152,10 +152,20 @@ function bestSavedFile(situation: Situation, id: string): (SideFile & Pick<Side,
   const isRuledOut = (path: string): boolean =>
     read.some((file) => file.path === path || file.passedOver?.some((text) => text.startsWith(path)));
   const candidates: SavedFile[] = [
-    ...read.filter(({ problems }) => problems.length === 0).map((file) => ({ ...file, rows: rowsIn(situation, file) })),
+    ...read
+      .filter(({ problems }) => problems.length === 0)
+      .map((file) => ({
+        ...file,
+        index: lineage.sourceOfUnused(file)?.index ?? file.index,
+        rows: rowsIn(situation, file),
+      })),
     ...listedBackups(situation, id).filter(({ path }) => !isRuledOut(path)),
   ];
-  const [best] = candidates.toSorted((a, b) => b.takenMs - a.takenMs);
+  const [backup] = candidates.filter(({ at }) => at === HERE).sort((a, b) => b.takenMs - a.takenMs);
+  // The members' clocks have dated their files, so those compete by their log indexes, as they do in a rebuild.
+  const [best] = [...candidates.filter(({ at }) => at !== HERE), ...(backup ? [backup] : [])].sort(
+    (a, b) => (b.index ?? 0) - (a.index ?? 0),
+  );
   if (best === undefined) return undefined;
   const { at, path, sizeBytes, takenMs, rows } = best;
   return { servers: [], at, path, sizeBytes, lastWriteMs: takenMs, rows };
@@ -174,12 +184,15 @@ function listedBackups({ key, options }: Situation, id: string): SavedFile[] {
   const summary = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === id);
   if (summary === undefined) return [];
   const { recent = [], path, lastMs, clientRows: rows } = summary;
-  const entries = recent.map(({ path, endMs, manifest }) => ({
+  const entries = recent.map(({ path, endMs, manifest, state }) => ({
     path,
+    index: state?.index ?? manifest?.cluster?.index,
     takenMs: endMs,
     rows: manifest && clientRows(key, manifest.rows),
   }));
-  const latest = entries.some((entry) => entry.path === path) ? [] : [{ path, takenMs: lastMs, rows }];
+  const latest = entries.some((entry) => entry.path === path)
+    ? []
+    : [{ path, index: undefined, takenMs: lastMs, rows }];
   return [...entries, ...latest].map((entry) => ({ ...entry, at: HERE, sizeBytes: 0 }));
 }
 
