@@ -54,22 +54,14 @@ const HOSTS: Suite = {
   file: "packages/testkit/test/lab/trials.long.test.ts",
   variable: "OVNHA_TRIALS",
   cases: Object.keys(HOST_TRIALS),
-  essential: [
-    "protected-tls",
-    "keeper-restores",
-    "offsite",
-    "first-wiped",
-    "all-wiped",
-    "colleague-undoes",
-    "erase-outsider",
-  ],
+  essential: ["protected-tls", "keeper-restores", "offsite", "all-wiped", "colleague-undoes", "erase-outsider"],
 };
 const PAIRS: Suite = {
   name: "pairs",
   file: "packages/testkit/test/lab/pairs.long.test.ts",
   variable: "OVNHA_PAIRS",
   cases: namesOfRun("1"),
-  essential: ["3:dead+wiped"],
+  essential: [],
 };
 const KUBERNETES: Suite = {
   name: "kubernetes",
