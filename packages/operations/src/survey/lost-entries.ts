@@ -73,12 +73,16 @@ export function backupWithLostEntries(situation: Situation): SourceFacts | undef
 
 /**
  * Returns the members that have writes which a saved file of their cluster lacks, although their logs are no longer than that file's.
- * For example, a backup ends at log index 90. The members return to snapshots at 60, and clients write until 70.
+ * The date of their last write shows that. It needs no margin if their term also began after the backup. For example, a backup ends at log index 90. The members
+ * return to snapshots at 60, and clients write until 70.
  */
-export function writtenSince(file: SourceFacts, servers: readonly Server[]): Server[] {
+export function writtenSince(saved: SourceFacts, servers: readonly Server[]): Server[] {
+  const { cid, kind, takenMs, index = 0, term = Number.NaN } = saved;
   // The leader has dated the write, and any member may have been the leader.
-  const offsets = servers.map(({ disk }) => disk?.clockOffsetMs ?? 0);
-  return servers
-    .filter(({ clusterId, log }) => clusterId === file.cid && log.index <= (file.index ?? 0))
-    .filter((server) => isWrittenAfter(server.file?.lastWriteMs, file.takenMs + COMMAND_MS, Math.max(...offsets)));
+  const offsetMs = Math.max(...servers.map(({ disk }) => disk?.clockOffsetMs ?? 0));
+  const isLater = ({ file, log }: Server): boolean => {
+    const hasLaterTerm = kind === "backup" && log.index < index && (log.term ?? 0) > term;
+    return isWrittenAfter(file?.lastWriteMs, hasLaterTerm ? takenMs : takenMs + COMMAND_MS, offsetMs);
+  };
+  return servers.filter((server) => server.clusterId === cid && server.log.index <= index && isLater(server));
 }

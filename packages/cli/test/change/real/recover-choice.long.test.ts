@@ -85,6 +85,20 @@ describe.skipIf(realOvs() === "skip")("the answers of recover", { timeout: 400_0
     await expectSettled(lab, "lost19_1", "since_0");
   });
 
+  it("keep the later writes of a survivor that is behind the backup", async () => {
+    const lab = await startWithBackups();
+    await rollBack(lab, MEMBERS);
+    await lab.writeToAll();
+    for (const member of ["m2", "m3"]) {
+      await lab.server(member).kill();
+      rmSync(lab.server(member).file);
+    }
+    const refusal = await expectRun(lab, `restore ${join(lab.folder, "backups")} --yes`, 1);
+    expect(refusal).toContain("m1 went back to an older log");
+    await expectRun(lab, (await answersOf(lab)).find((answer) => answer.includes("nb:m1")) ?? "", 0);
+    await expectSettled(lab, "since_0", "lost19_1");
+  });
+
   it("bring back the backup that the only survivor has outgrown", async () => {
     const lab = await startWithBackups();
     await rollBack(lab, MEMBERS);
