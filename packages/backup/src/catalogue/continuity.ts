@@ -79,7 +79,10 @@ export function recentBackups(
   return [...(previous === undefined ? [] : [previous]), ...later];
 }
 
-/** Returns whether data must continue a backup's log. A backup of a cluster that may not be the site's is still a true copy of it. */
+/**
+ * Returns whether data must continue a backup's log. A backup of a cluster that may not be the site's is still a true copy of that
+ * cluster, but says nothing about data that was read before it, such as an earlier backup that is being verified.
+ */
 export function showsRollbacks(
   backup: CatalogueEntry,
   { clusterId, atMs }: Subject & { readonly atMs: number },

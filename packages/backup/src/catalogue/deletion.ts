@@ -128,8 +128,10 @@ function rotatedBackups(
   const planFor = (backups: readonly ManifestEntry[]): RotationPlan =>
     planRotation(rotationSets(backups), policy, nowMs);
   const shrunk = rotationSets(beforeShrinking(periodic, nowMs)).map((set) => ({ set, reasons: [BEFORE_SHRINKING] }));
+  const missed = rotationSets(beforeRollback(all)).map((set) => ({ set, reasons: [BEFORE_SHRINKING] }));
   const rotation = keepingAlso(planFor(all), [
     ...shrunk,
+    ...missed,
     ...keptByCalendar(planFor(periodic)),
     ...planFor(trusted).keep,
   ]);
@@ -155,6 +157,12 @@ function beforeShrinking(backups: readonly ManifestEntry[], nowMs: number): Mani
   const recent = falls.filter(({ backup }) => nowMs - backup.endMs <= SHRINKING_MS);
   const [largest] = recent.toSorted((a, b) => b.rows - a.rows);
   return falls.filter((fall, at) => at === 0 || fall === largest).map(({ backup }) => backup);
+}
+
+/** The last verified backup is kept in any case, but a rollback can also lose the writes of a doubtful one. */
+function beforeRollback(backups: readonly ManifestEntry[]): ManifestEntry[] {
+  const lostMs = backups.flatMap(({ manifest: { loss } }) => (loss?.kind === "rolled-back" ? loss.sinceMs : []));
+  return backups.filter(({ trust, endMs }) => trust === "doubtful" && lostMs.includes(endMs));
 }
 
 function rowsGone({ manifest }: ManifestEntry, next: ManifestEntry): number {

@@ -105,6 +105,21 @@ test("a doubtful backup displaces no other, and an emergency backup no monthly o
   await fc.assert(property, RUNS);
 });
 
+test("a doubtful backup stays while a later one says that a rollback has lost its writes", () => {
+  const draft = { kind: "periodic", clusterId: "first", durationMs: DAY_MS, hasChanges: true } as const;
+  const [good, lost, ...later] = historyOf([
+    { ...draft, trust: "verified" },
+    { ...draft, trust: "doubtful" },
+    { ...draft, trust: "unverified" },
+    { ...draft, trust: "unverified" },
+  ]);
+  const loss = { kind: "rolled-back", reason: "has older data", sinceMs: lost!.endMs } as const;
+  const recorded = later.map((entry) => ({ ...entry, manifest: { ...entry.manifest!, loss } }));
+  const rotation = { cause: "rotation", policy: { last: 1 }, nowMs: endOf(later) } as const;
+  expect(planDeletions([good!, lost!, ...later], rotation).deleted).toContain(lost);
+  expect(planDeletions([good!, lost!, ...recorded], rotation).deleted).not.toContain(lost);
+});
+
 test("while a doubtful file is being written, only doubtful files are deleted", async () => {
   const property = fc.property(situations, ({ entries, expiry, shortage }) => {
     const current = entries.findLast((entry) => entry.state?.globalRow === "site" && !isTrusted(entry));

@@ -77,7 +77,12 @@ function choose(
   const [decision] = decisions.toSorted((a, b) => b.atMs - a.atMs);
   const decided = decision && { clusterId: decision.clusterId, lastMs: decision.atMs, confirmedMs: decision.atMs };
   const remembered = rememberedId === undefined ? undefined : { clusterId: rememberedId };
-  const all = combine([...evidence, ...[decided, remembered].filter((one) => one !== undefined)], nowMs);
+  // An earlier decision is the last sign of a cluster that has left neither a file nor a backup.
+  const undated = idsOf(combine(evidence, nowMs).filter(({ lastMs }) => lastMs === undefined));
+  const earlier = decisions.flatMap(({ clusterId, atMs }) =>
+    undated.includes(clusterId) ? { clusterId, lastMs: atMs } : [],
+  );
+  const all = combine([...evidence, ...earlier, ...[decided, remembered].filter((one) => one !== undefined)], nowMs);
   // A cluster that was rejected for its new global row has not replaced the data that it carries on.
   const clusters = all.map((one) => (all.some((other) => carriesOn(one, other)) ? { ...one, isRejected: false } : one));
   const undecided = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters, nowMs));

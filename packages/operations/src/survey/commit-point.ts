@@ -2,7 +2,7 @@
 import type { MemberObservation, Observation } from "@ovnha/cluster/core";
 import { DATABASE_NAMES, diskOf, serverRowOf } from "@ovnha/cluster/internal/core";
 import type { PlanRecord } from "../plan/record.ts";
-import { COMMAND_MS, isWrittenAfter } from "./clocks.ts";
+import { aheadMs, COMMAND_MS } from "./clocks.ts";
 import { hasLeader } from "./clusters.ts";
 import { hostFacts, type SourceFacts } from "./facts.ts";
 import type { Server } from "./server.ts";
@@ -25,14 +25,13 @@ export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: 
     if (stage !== "moved") return true;
     // The record reaches this stage just before the first rename, so only the files show whether that has happened.
     const inPlace = membersWithFormerFiles(record, observation);
+    const stoppedMs =
+      updatedMs + COMMAND_MS + aheadMs(observation.databases.flatMap(({ members }) => members.map(diskOf)));
     const isBackInService = inPlace.some((seen) => {
       const disk = diskOf(seen);
       // A wipe bootstrap restarts by itself, so that is no decision of the operator's.
       if (record.accidental?.includes(disk?.file?.clusterId ?? "") === true) return false;
-      return (
-        serverRowOf(seen)?.leader === true ||
-        isWrittenAfter(disk?.file?.lastWriteMs, updatedMs + COMMAND_MS, disk?.clockOffsetMs)
-      );
+      return serverRowOf(seen)?.leader === true || (disk?.file?.lastWriteMs ?? Number.NaN) > stoppedMs;
     });
     // A recovery keeps the site's data, so it can be finished if there is no file to rename.
     const needsRename = inPlace.length > 0 || record.kind === "restore";
@@ -47,11 +46,9 @@ export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: 
  */
 export function wasWrittenSince({ stage, atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
   const mayRun = stage === "prepared" || hasLeader(servers);
-  return servers.some(({ file, disk: { clockOffsetMs = 0 } = {} }) =>
-    mayRun
-      ? isWrittenAfter(file?.lastWriteMs, updatedMs, Math.min(0, clockOffsetMs))
-      : isWrittenAfter(file?.lastWriteMs, updatedMs + COMMAND_MS, clockOffsetMs),
-  );
+  const offsetMs = aheadMs(servers.map(({ disk }) => disk));
+  const sinceMs = updatedMs + (mayRun ? Math.min(0, offsetMs) : COMMAND_MS + offsetMs);
+  return servers.some(({ file }) => (file?.lastWriteMs ?? Number.NaN) > sinceMs);
 }
 
 /** A recovery keeps the site's data, so its record names that data at any stage. A restore's source may be any other data. */

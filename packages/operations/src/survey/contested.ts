@@ -2,7 +2,7 @@
 import { clustersOf } from "./clusters.ts";
 import { type Copy, copyOf, sourceOf } from "./copies.ts";
 import type { ContestedCluster, SourceFacts } from "./facts.ts";
-import { unpermittedCopies } from "./permission.ts";
+import { SMALL_PART, unpermittedCopies } from "./permission.ts";
 import type { Situation } from "./situation.ts";
 
 /** Returns the unrelated clusters on the members that a source may not replace without the operator's consent. Northbound is first. */
@@ -22,8 +22,10 @@ export function contestedClusters(
     const source = { ...sourceOf(situation, clusterId, nowMs), lastWriteMs: takenMs };
     const northbound = key === "sb" ? earlier : undefined;
     earlier = leftBehind;
+    // A wipe bootstrap that is small beside the site's latest data need not be small beside an older source.
+    const isLarge = ({ size = 0 }: Copy): boolean => key === "nb" && size > (source.size ?? Number.NaN) * SMALL_PART;
     return unpermittedCopies({ source, sourceHasLeader: false, northbound, leftBehind })
-      .filter((copy) => !accidental.includes(copy.clusterId))
+      .filter((copy) => !accidental.includes(copy.clusterId) || isLarge(copy))
       .map(({ clusterId, servers, lastWriteMs }) => ({
         database: key,
         clusterId,

@@ -4,6 +4,7 @@ import { CLOCK_MARGIN_MS, type Cluster, combine, type DatabaseEvidence, isSameLi
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { clustersOf, hasLeader } from "./clusters.ts";
 import { isAbandonedRestore, wasWrittenSince } from "./commit-point.ts";
+import { hostFacts } from "./facts.ts";
 import type { Acceptance } from "./identity-records.ts";
 import { savedFiles } from "./file-evidence.ts";
 import type { Lineage } from "./lineage.ts";
@@ -40,13 +41,18 @@ export type Copy = {
   /** It is a file that an abandoned plan has made. */
   readonly isPrepared?: boolean | undefined;
   readonly beganWithRows: boolean;
-  /** Its files list a member of the source, but the source's files list none of its members. So the source has replaced it there. */
+  /**
+   * It came before the source, whatever the clocks say. Its files list a member of the source, but not the other way round, or a plan
+   * has replaced it without taking it for a wipe bootstrap.
+   */
   readonly wasDisplaced?: boolean | undefined;
   /** A member's log goes back to the cluster's first entry. Backups and compacted logs only show that it began no later. */
   readonly isBeginningKnown: boolean;
   /** For backups, these are the times of the first and the last one, unless a plan has seen the cluster earlier. */
   readonly firstWriteMs: number | undefined;
   readonly lastWriteMs: number | undefined;
+  /** The date of the oldest lock file on its members. */
+  readonly firstUsedMs?: number | undefined;
   readonly clientRows: number | undefined;
   /** Northbound's client rows, or all rows of Southbound. */
   readonly size: number | undefined;
@@ -89,6 +95,7 @@ export function copyOf(
   const backups = backupsOf(situation, id);
   const facts = options.clusters?.[key]?.[id];
   const [kept, cluster] = [clusterOf(situation, source, nowMs), clusterOf(situation, id, nowMs)];
+  const plans = plansAgainst(situation, id);
   const isInFiles = servers.length > 0;
   const isBeginningKnown = isInFiles && facts?.began !== "unknown";
   const inFilesMs = facts?.lastWriteMs ?? lastWriteOn(servers) ?? (isBeginningKnown ? facts?.bornMs : undefined);
@@ -101,12 +108,15 @@ export function copyOf(
     isOnSourceLine: isOnLineOf(situation, kept, cluster),
     isDisputed: false,
     beganWithRows: cluster.beganWithRows === true,
-    wasDisplaced: lists(cluster, kept) && !lists(kept, cluster),
+    wasDisplaced:
+      (lists(cluster, kept) && !lists(kept, cluster)) ||
+      plans.some(({ stage, accidental = [] }) => ["placed", "done"].includes(stage) && !accidental.includes(id)),
     isBeginningKnown,
-    firstWriteMs: isInFiles
-      ? facts?.bornMs
-      : backups && Math.min(backups.firstMs, ...timesOfPlansAgainst(situation, id)),
+    firstWriteMs: isInFiles ? facts?.bornMs : backups && Math.min(backups.firstMs, ...plans.map(({ atMs }) => atMs)),
     lastWriteMs,
+    firstUsedMs: servers
+      .flatMap(({ name }) => hostFacts(options.hosts, name, key)?.firstUsedMs ?? [])
+      .sort((a, b) => a - b)[0],
     clientRows: isCounted ? (options.rows?.[key]?.[id] ?? backups?.clientRows) : undefined,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
     size: (isCounted ? sizeOf(situation, id) : undefined) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
@@ -142,9 +152,9 @@ export function lastDecisionMs({ key, evidence, options }: Database, family: rea
   return latest([...decisions.map(({ atMs }) => atMs), acceptedMs]);
 }
 
-function timesOfPlansAgainst({ options }: Database, id: string): number[] {
+function plansAgainst({ options }: Database, id: string): PlanRecord[] {
   const records = options.hosts?.records ?? [];
-  return records.filter(({ successions }) => successions.some(({ from }) => from.includes(id))).map(({ atMs }) => atMs);
+  return records.filter(({ successions }) => successions.some(({ from }) => from.includes(id)));
 }
 
 function lastConfirmationMs(database: Database, family: readonly string[], nowMs: number): number | undefined {

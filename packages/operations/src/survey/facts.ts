@@ -114,6 +114,8 @@ export interface SourceFacts {
   readonly isFromStandalone?: boolean | undefined;
   /** For a file of the continuous backup: the time of its snapshot, in ms since 1970. */
   readonly startMs?: number | undefined;
+  /** For a file of the continuous backup: the time of its last record. It is after `takenMs` if only a follower could be reached. */
+  readonly lastChangeMs?: number | undefined;
   /** For a file of the continuous backup: says where it ends, if it is usable but shorter than its state file says. */
   readonly truncation?: string | undefined;
   /** True for a Northbound database that OpenStack Neutron manages. */

@@ -1,4 +1,5 @@
 /** Decides whether a plan may leave data behind without asking. It looks at the copies, whichever cluster was chosen. */
+import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import { hasLeader } from "./clusters.ts";
 import type { Copies, Copy } from "./copies.ts";
 import { lastIndexOf } from "./server.ts";
@@ -47,7 +48,8 @@ function isContinued({ source, sourceHasLeader, northbound }: Copies, copy: Copy
  */
 function wasPassedOver({ source, northbound }: Copies, copy: Copy): boolean {
   const { servers, lastWriteMs = Number.NaN } = copy;
-  // A backup is compared only with the earlier backups, and a continuous file is trusted even if it is empty.
+  // A verified backup was compared only with earlier backups, and not with a prepared file. A continuous file counts as verified
+  // even if it is empty.
   const isCompared = copy.isPrepared !== true && source.size !== 0 && !hasComeBack(source, copy);
   const times = [
     source.decidedMs,
@@ -87,7 +89,9 @@ function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy
   const mayFollow = copy.servers.length > 0 || (copy.firstWriteMs ?? Number.NaN) >= (source.lastWriteMs ?? Number.NaN);
   const isRefilled =
     northbound !== undefined && (prevails || (mayFollow && northbound.some((other) => isFromSameWipe(other, copy))));
-  return (isSmall || isRefilled) && (usedMs < DAY_MS || prevails);
+  // A last write before the beginning shows that a clock has jumped.
+  const isBrief = usedMs < DAY_MS && usedMs > -CLOCK_MARGIN_MS;
+  return (isSmall || isRefilled) && (isBrief || prevails);
 }
 
 /**
@@ -102,12 +106,13 @@ function smallSize(source: Copies["source"], { isBeginningKnown, servers }: Copy
 
 /**
  * Files of one wipe share a member. Backups show only when they began, so they are compared only with each other. A compacted
- * Southbound may not have begun empty, so it must not be older than the Northbound, beyond the time that a start script takes.
+ * Southbound may not have begun empty, so its lock file must not be older than Northbound's, beyond the time that a start script takes.
  */
 function isFromSameWipe(northbound: Copy, southbound: Copy): boolean {
   const areBackups = northbound.servers.length + southbound.servers.length === 0;
   const shareMember = northbound.servers.some(({ name }) => southbound.servers.some((server) => server.name === name));
-  const laterMs = (southbound.firstWriteMs ?? Number.NaN) - (northbound.firstWriteMs ?? Number.NaN);
-  const isClose = laterMs < DAY_MS && laterMs > (southbound.isBeginningKnown ? -DAY_MS : -START_MS);
-  return !northbound.isOnSourceLine && (areBackups || shareMember) && isClose;
+  const apartMs = Math.abs((northbound.firstWriteMs ?? Number.NaN) - (southbound.firstWriteMs ?? Number.NaN));
+  const earlierMs = (northbound.firstUsedMs ?? Number.NaN) - (southbound.firstUsedMs ?? Number.NaN);
+  const wasThereBefore = !southbound.isBeginningKnown && earlierMs > START_MS;
+  return !northbound.isOnSourceLine && (areBackups || shareMember) && apartMs < DAY_MS && !wasThereBefore;
 }

@@ -151,21 +151,24 @@ function bestSavedFile(situation: Situation, id: string): (SideFile & Pick<Side,
   );
   const isRuledOut = (path: string): boolean =>
     read.some((file) => file.path === path || file.passedOver?.some((text) => text.startsWith(path)));
-  const candidates: SavedFile[] = [
-    ...read
-      .filter(({ problems }) => problems.length === 0)
-      .map((file) => ({
-        ...file,
-        index: lineage.sourceOfUnused(file)?.index ?? file.index,
-        rows: rowsIn(situation, file),
-      })),
+  const intact = read
+    .filter(({ problems }) => problems.length === 0)
+    .map((file) => ({ ...file, rows: rowsIn(situation, file) }));
+  const [backup] = [
+    ...intact.filter(({ at }) => at === HERE),
     ...listedBackups(situation, id).filter(({ path }) => !isRuledOut(path)),
-  ];
-  const [backup] = candidates.filter(({ at }) => at === HERE).sort((a, b) => b.takenMs - a.takenMs);
-  // The members' clocks have dated their files, so those compete by their log indexes, as they do in a rebuild.
-  const [best] = [...candidates.filter(({ at }) => at !== HERE), ...(backup ? [backup] : [])].sort(
-    (a, b) => (b.index ?? 0) - (a.index ?? 0),
-  );
+  ].sort((a, b) => b.takenMs - a.takenMs);
+  // The members' clocks have dated their files, so those compete by their logs, as they do in a rebuild.
+  const onMember = intact.filter(({ at }) => at !== HERE);
+  const [log] = onMember
+    .filter(({ cid }) => cid === id)
+    .sort((a, b) => (b.term ?? 0) - (a.term ?? 0) || (b.index ?? 0) - (a.index ?? 0));
+  const copies = onMember
+    .filter(({ cid }) => cid !== id)
+    .map((file) => ({ ...file, index: lineage.sourceOfUnused(file)?.index }));
+  // The catalogue has no index for a cluster's latest backup if that is not among the recent ones.
+  const reach = ({ index = Number.MAX_SAFE_INTEGER }: SavedFile): number => index;
+  const [best] = [log, ...copies, backup].filter((file) => file !== undefined).sort((a, b) => reach(b) - reach(a));
   if (best === undefined) return undefined;
   const { at, path, sizeBytes, takenMs, rows } = best;
   return { servers: [], at, path, sizeBytes, lastWriteMs: takenMs, rows };

@@ -94,7 +94,7 @@ describe.skipIf(realOvs() === "skip")("the answers of recover", { timeout: 400_0
       rmSync(lab.server(member).file);
     }
     const refusal = await expectRun(lab, `restore ${join(lab.folder, "backups")} --yes`, 1);
-    expect(refusal).toContain("m1 went back to an older log");
+    expect(refusal).toContain("m1 may have been rolled back");
     await expectRun(lab, (await answersOf(lab)).find((answer) => answer.includes("nb:m1")) ?? "", 0);
     await expectSettled(lab, "since_0", "lost19_1");
   });

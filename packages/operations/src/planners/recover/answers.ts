@@ -94,13 +94,18 @@ function alsoAtStake(situation: Situation, sides: readonly Side[]): string[] {
   return [...large.map(({ id }) => id), ...sides.flatMap((side) => otherBranchOf(situation, side))];
 }
 
-/** Returns the ID of the data with which a plan would continue. If the site's cluster has left no file, that is the latest saved one. */
+/**
+ * Returns the ID of the data with which a plan would continue. If the site's cluster has left no file, that is the cluster from which
+ * it was made, or else the latest saved file.
+ */
 function ownSide(situation: Situation): string[] {
-  const { key, clusterId, options } = situation;
+  const { key, clusterId, servers, lineage, options } = situation;
   const { source, restore } = chooseSource(situation);
   if (restore !== undefined && source !== undefined && isSavedFile(source)) return [source.cid ?? ""];
   if (clusterId === undefined) return [];
   if (sidesOf(situation, [clusterId]).length > 0) return [clusterId];
+  const ancestor = lineage.ancestorsOf(clusterId).findLast((id) => clustersOf(servers).has(id));
+  if (ancestor !== undefined) return [ancestor];
   const saved = [
     ...(options.clusterBackups?.[key] ?? []).map((summary) => summary.clusterId),
     ...savedFiles(key, options).flatMap(({ cid }) => cid ?? []),

@@ -48,7 +48,10 @@ function filesLeftBehind(situation: Situation, outcome: Outcome, source: KeptSou
   });
 }
 
-/** A plan never changes a file that lists a host outside of the site. But if it also lists other members, it may have the site's data. */
+/**
+ * Returns the members with a file of another cluster that lists more of the site's members. It may have the site's data even if the
+ * rebuild leaves it in place, as it does if the file also lists a host that was replaced.
+ */
 function formerMembers({ servers, clusterId }: Situation): Server[] {
   const listsMember = (server: Server, other: Server): boolean =>
     other !== server && server.listed.some(({ address }) => isSameAddress(address, other.address));

@@ -32,12 +32,13 @@ export function guardNewerFile(
   const loss = `${entries("committed log entry", "committed log entries")} that only ${server.name} has`;
   const backup = server.flaw === undefined ? undefined : backupWithLostEntries(situation);
   const rival = backup?.path ?? memberSide(situation, server);
-  const problem = "problem" in repair ? repair.problem : "Raft log has diverged";
+  const finding = missing > 0 ? "Raft log is ahead of the cluster" : "Raft log has diverged from the cluster's";
+  const problem = "problem" in repair ? repair.problem : finding;
   if (isAccepted(situation, "NEWER_FILE", rival)) return { ...repair, kind: "rejoin", problem, loss };
   const remedy = [howToKeep(situation, server), "To discard the extra entries instead, add --accept newer-file"];
   const question = ask(
     server,
-    "Raft log is ahead of the cluster",
+    finding,
     "NEWER_FILE",
     remedy,
     `the Raft log has ${entries("committed entry", "committed entries")} that a repair would lose`,

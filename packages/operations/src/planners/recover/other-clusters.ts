@@ -1,6 +1,6 @@
 /** Members that have another cluster than the site's own: when it is discarded, and what the operator must decide otherwise. */
 import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
-import { clustersOf, judgeOther } from "../../survey/clusters.ts";
+import { clustersOf, hasLeader, judgeOther } from "../../survey/clusters.ts";
 import { type Server, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { rowsText } from "./comparison.ts";
@@ -65,7 +65,9 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const content = rowsText(situation, clusterId) ?? "the rows";
   // The permission checks this too, together with the times.
-  if (options.uniqueRows?.[clusterId]?.[situation.clusterId ?? ""]?.count === 0 && hasOwn)
+  // The same names do not mean the same values, so a cluster in service that may be the site's is not given up for them.
+  const isServingRival = situation.alternatives.includes(clusterId) && hasLeader(present.get(clusterId) ?? []);
+  if (options.uniqueRows?.[clusterId]?.[situation.clusterId ?? ""]?.count === 0 && hasOwn && !isServingRival)
     return discard("in another cluster, whose named rows the site's cluster has too", `${content} of ${what}`);
   if (isAccepted(situation, "SECOND_CLUSTER", clusterId))
     return discard("in a second cluster (split brain)", `${content} of ${what}`);

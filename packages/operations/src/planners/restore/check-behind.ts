@@ -81,7 +81,10 @@ function checkLogs(
     );
   const diverged = facts.diverged?.find(({ database }) => database === key);
   if (diverged !== undefined)
-    report(`${diverged.member} went back to an older log, and has later writes that ${path} lacks`, REMEDY);
+    report(
+      `${diverged.member} may have been rolled back: its log is shorter than that of ${path}, but has later writes`,
+      REMEDY,
+    );
   const newer = newerFiles(facts, source);
   const [newest] = newer;
   if (newest === undefined) return;

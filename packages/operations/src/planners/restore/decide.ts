@@ -125,7 +125,7 @@ function isSettled({ clusterIds, quorum }: CurrentDatabase, key: DatabaseKey, op
   return clusterIds.length <= 1 && isIntended && quorum === "present";
 }
 
-/** Returns the cluster that the new one succeeds, which is the source's if a member has it, and any others on the members. */
+/** Returns the cluster that the new one succeeds, which is the source's or else the site's, and any others on the members. */
 export function replacedClusters(
   { current, databases, knownIds, sources }: Restore,
   key: DatabaseKey,
@@ -135,7 +135,8 @@ export function replacedClusters(
   const source = sources.find(({ database }) => database === key);
   const preferred = source === undefined ? knownIds[DATABASE_NAMES[key]] : source.cid;
   if (source === undefined && clusterIds.length === 0) return { predecessor: preferred, discarded: [] };
-  const predecessor = clusterIds.find((id) => id === preferred) ?? clusterIds[0];
+  const predecessor =
+    [preferred, knownIds[DATABASE_NAMES[key]]].find((id = "") => clusterIds.includes(id)) ?? clusterIds[0];
   return { predecessor, discarded: clusterIds.filter((id) => id !== predecessor) };
 }
 

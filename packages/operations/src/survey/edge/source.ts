@@ -175,6 +175,7 @@ async function continuousFile(entry: ContinuousEntry, { nowMs, signal }: TimedOp
     kind: "standalone file",
     isContinuous: true,
     startMs: state.startMs,
+    lastChangeMs: found.format === "standalone" ? found.lastDateMs : undefined,
     ...(entry.trust !== "damaged" && { truncation: entry.problem }),
     ...(electionTimerMs !== undefined && { electionTimerMs }),
     databaseName: found.name,
