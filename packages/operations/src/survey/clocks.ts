@@ -1,20 +1,37 @@
-/** Compares the time of a write, which a member's clock has given it, with a time from another machine's clock. */
+/** Compares the time of a write with a time from another machine's clock. The leader dates a write, and any member may have led. */
+import type { MemberObservation } from "@ovnha/cluster/core";
 import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 
 /** How long a plan's stop commands or a backup can take, during which clients may still write. In ms. */
 export const COMMAND_MS = 30_000;
 
-type Clock = { readonly clockOffsetMs?: number | undefined } | undefined;
+/** Returns how much too late a write may be dated, in ms. A clock may have jumped since, so it excuses only a few minutes. */
+export function aheadMs(members: readonly MemberObservation[]): number {
+  return Math.min(Math.max(0, ...clocksOf(members).map(({ offsetMs }) => offsetMs)), CLOCK_MARGIN_MS);
+}
 
 /**
- * Returns how much later than their true time the members' writes may be dated, in ms. The leader dates a write, and any member may
- * have been the leader. A clock may also have jumped since, so one that is ahead excuses only a few minutes.
+ * Returns whether a write is dated after a moment, or is recent by a clock that is far behind. A difference of a few minutes does not
+ * count, because it can be the fault of this machine.
  *
- * The result is negative only if all clocks are far behind, because a small difference can be the fault of this machine. For example,
- * the members boot with their clocks a year behind. A write that they date almost a year ago is then from just now.
+ * For example, a member boots with its clock a year behind. A write that is dated almost a year ago may then be from just now.
  */
-export function aheadMs(clocks: readonly Clock[]): number {
-  const offsets = clocks.filter((clock) => clock !== undefined).map(({ clockOffsetMs = 0 }) => clockOffsetMs);
-  const offsetMs = offsets.length === 0 ? 0 : Math.max(...offsets);
-  return offsetMs < -CLOCK_MARGIN_MS ? offsetMs : Math.min(Math.max(0, offsetMs), CLOCK_MARGIN_MS);
+export function isWrittenAfter(
+  writeMs: number | undefined,
+  momentMs: number,
+  members: readonly MemberObservation[],
+): boolean {
+  if (writeMs === undefined) return false;
+  const isRecentBy = ({ atMs, offsetMs }: Clock): boolean =>
+    offsetMs < -CLOCK_MARGIN_MS && momentMs < writeMs - offsetMs && writeMs - offsetMs <= atMs + CLOCK_MARGIN_MS;
+  return writeMs > momentMs || clocksOf(members).some(isRecentBy);
+}
+
+/** `offsetMs` is how far the clock was ahead at `atMs`. */
+type Clock = { readonly atMs: number; readonly offsetMs: number };
+
+function clocksOf(members: readonly MemberObservation[]): Clock[] {
+  return members.flatMap(({ disk }) =>
+    disk?.ok === true ? { atMs: disk.atMs, offsetMs: disk.value.clockOffsetMs ?? 0 } : [],
+  );
 }

@@ -2,7 +2,7 @@
 import type { MemberObservation, Observation } from "@ovnha/cluster/core";
 import { DATABASE_NAMES, diskOf, serverRowOf } from "@ovnha/cluster/internal/core";
 import type { PlanRecord } from "../plan/record.ts";
-import { aheadMs, COMMAND_MS } from "./clocks.ts";
+import { aheadMs, COMMAND_MS, isWrittenAfter } from "./clocks.ts";
 import { hasLeader } from "./clusters.ts";
 import { hostFacts, type SourceFacts } from "./facts.ts";
 import type { Server } from "./server.ts";
@@ -25,13 +25,13 @@ export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: 
     if (stage !== "moved") return true;
     // The record reaches this stage just before the first rename, so only the files show whether that has happened.
     const inPlace = membersWithFormerFiles(record, observation);
-    const stoppedMs =
-      updatedMs + COMMAND_MS + aheadMs(observation.databases.flatMap(({ members }) => members.map(diskOf)));
+    const members = observation.databases.flatMap((database) => database.members);
+    const stoppedMs = updatedMs + COMMAND_MS + aheadMs(members);
     const isBackInService = inPlace.some((seen) => {
       const disk = diskOf(seen);
       // A wipe bootstrap restarts by itself, so that is no decision of the operator's.
       if (record.accidental?.includes(disk?.file?.clusterId ?? "") === true) return false;
-      return serverRowOf(seen)?.leader === true || (disk?.file?.lastWriteMs ?? Number.NaN) > stoppedMs;
+      return serverRowOf(seen)?.leader === true || isWrittenAfter(disk?.file?.lastWriteMs, stoppedMs, members);
     });
     // A recovery keeps the site's data, so it can be finished if there is no file to rename.
     const needsRename = inPlace.length > 0 || record.kind === "restore";
@@ -42,13 +42,13 @@ export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: 
 /**
  * Returns whether clients have written to the files of these servers after a plan last acted. A plan records its stop just before the
  * stop commands, and may have been killed between the two, so the writes during those commands do not count. While a cluster
- * can still commit, not even a clock that is ahead excuses a write.
+ * can still commit, there is no such margin, and none for a clock that is ahead.
  */
 export function wasWrittenSince({ stage, atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
   const mayRun = stage === "prepared" || hasLeader(servers);
-  const offsetMs = aheadMs(servers.map(({ disk }) => disk));
-  const sinceMs = updatedMs + (mayRun ? Math.min(0, offsetMs) : COMMAND_MS + offsetMs);
-  return servers.some(({ file }) => (file?.lastWriteMs ?? Number.NaN) > sinceMs);
+  const members = servers.map(({ view }) => view.seen);
+  const sinceMs = mayRun ? updatedMs : updatedMs + COMMAND_MS + aheadMs(members);
+  return servers.some(({ file }) => isWrittenAfter(file?.lastWriteMs, sinceMs, members));
 }
 
 /** A recovery keeps the site's data, so its record names that data at any stage. A restore's source may be any other data. */

@@ -1,4 +1,5 @@
 /** Applies the permission to the sources of a restore. */
+import { clientRows } from "./client-rows.ts";
 import { clustersOf } from "./clusters.ts";
 import { type Copy, copyOf, sourceOf } from "./copies.ts";
 import type { ContestedCluster, SourceFacts } from "./facts.ts";
@@ -14,16 +15,18 @@ export function contestedClusters(
   let earlier: readonly Copy[] = [];
   return situations.flatMap((situation) => {
     const { key, servers, lineage, accidental } = situation;
-    const { cid: clusterId, takenMs } = sources.find(({ database }) => database === key) ?? {};
+    const { cid: clusterId, takenMs, rows } = sources.find(({ database }) => database === key) ?? {};
     if (clusterId === undefined) return [];
     const leftBehind = [...clustersOf(servers)]
       .filter(([id]) => !lineage.generations(clusterId).includes(id))
       .map(([id, own]) => copyOf(situation, clusterId, id, own, nowMs));
-    const source = { ...sourceOf(situation, clusterId, nowMs), lastWriteMs: takenMs };
+    const latest = sourceOf(situation, clusterId, nowMs);
+    const size = key === "nb" && rows !== undefined ? clientRows(key, rows) : latest.size;
+    const source = { ...latest, size, lastWriteMs: takenMs };
     const northbound = key === "sb" ? earlier : undefined;
     earlier = leftBehind;
     // A wipe bootstrap that is small beside the site's latest data need not be small beside an older source.
-    const isLarge = ({ size = 0 }: Copy): boolean => key === "nb" && size > (source.size ?? Number.NaN) * SMALL_PART;
+    const isLarge = (copy: Copy): boolean => key === "nb" && (copy.size ?? 0) > (size ?? Number.NaN) * SMALL_PART;
     return unpermittedCopies({ source, sourceHasLeader: false, northbound, leftBehind })
       .filter((copy) => !accidental.includes(copy.clusterId) || isLarge(copy))
       .map(({ clusterId, servers, lastWriteMs }) => ({

@@ -42,8 +42,8 @@ export type Copy = {
   readonly isPrepared?: boolean | undefined;
   readonly beganWithRows: boolean;
   /**
-   * It came before the source, whatever the clocks say. Its files list a member of the source, but not the other way round, or a plan
-   * has replaced it without taking it for a wipe bootstrap.
+   * It is no wipe bootstrap, whatever the clocks say. Its files list a member of the source, but not the other way round, or a plan
+   * has replaced it without taking it for one.
    */
   readonly wasDisplaced?: boolean | undefined;
   /** A member's log goes back to the cluster's first entry. Backups and compacted logs only show that it began no later. */

@@ -4,7 +4,7 @@
  */
 import type { CatalogueEntry } from "@ovnha/backup";
 import { beginsLower } from "@ovnha/backup/internal";
-import { aheadMs, COMMAND_MS } from "./clocks.ts";
+import { aheadMs, COMMAND_MS, isWrittenAfter } from "./clocks.ts";
 import type { SourceFacts } from "./facts.ts";
 import { sharedUntil } from "./file-conditions.ts";
 import { lastIndexOf, type Server } from "./server.ts";
@@ -72,17 +72,18 @@ export function backupWithLostEntries(situation: Situation): SourceFacts | undef
 }
 
 /**
- * Returns the members with a shorter log than a saved file of their cluster, but a later write. For example, a backup ends at log index
- * 90. The members return to snapshots at 60, and clients write until 70.
+ * Returns the members that have a later write than a saved file of their cluster, but not a longer log. For example, a backup ends at log
+ * index 90. The members return to snapshots at 60, and clients write until 70.
  *
  * A member that merely lags can have a write from while the backup ran. That is ruled out if its log ends in a later term.
  */
 export function writtenSince(saved: SourceFacts, servers: readonly Server[]): Server[] {
   const { cid, kind, takenMs, lastChangeMs = takenMs, index = 0, term = Number.NaN } = saved;
-  const endMs = Math.max(takenMs, lastChangeMs) + aheadMs(servers.map(({ disk }) => disk));
+  const members = servers.map(({ view }) => view.seen);
+  const endMs = Math.max(takenMs, lastChangeMs) + aheadMs(members);
   const isLater = ({ file, log }: Server): boolean => {
-    const hasLaterTerm = kind === "backup" && (log.term ?? 0) > term;
-    return (file?.lastWriteMs ?? Number.NaN) > (hasLaterTerm ? endMs : endMs + COMMAND_MS);
+    const hasLaterTerm = kind === "backup" && log.index < index && (log.term ?? 0) > term;
+    return isWrittenAfter(file?.lastWriteMs, hasLaterTerm ? endMs : endMs + COMMAND_MS, members);
   };
-  return servers.filter((server) => server.clusterId === cid && server.log.index < index && isLater(server));
+  return servers.filter((server) => server.clusterId === cid && server.log.index <= index && isLater(server));
 }

@@ -1,5 +1,4 @@
 /** Decides whether a plan may leave data behind without asking. It looks at the copies, whichever cluster was chosen. */
-import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import { hasLeader } from "./clusters.ts";
 import type { Copies, Copy } from "./copies.ts";
 import { lastIndexOf } from "./server.ts";
@@ -89,8 +88,8 @@ function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy
   const mayFollow = copy.servers.length > 0 || (copy.firstWriteMs ?? Number.NaN) >= (source.lastWriteMs ?? Number.NaN);
   const isRefilled =
     northbound !== undefined && (prevails || (mayFollow && northbound.some((other) => isFromSameWipe(other, copy))));
-  // A last write before the beginning shows that a clock has jumped.
-  const isBrief = usedMs < DAY_MS && usedMs > -CLOCK_MARGIN_MS;
+  // The last write is before the beginning if a clock was set back, which must not hide days of use.
+  const isBrief = Math.abs(usedMs) < DAY_MS;
   return (isSmall || isRefilled) && (isBrief || prevails);
 }
 

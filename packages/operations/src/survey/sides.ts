@@ -167,8 +167,9 @@ function bestSavedFile(situation: Situation, id: string): (SideFile & Pick<Side,
     .filter(({ cid }) => cid !== id)
     .map((file) => ({ ...file, index: lineage.sourceOfUnused(file)?.index }));
   // The catalogue has no index for a cluster's latest backup if that is not among the recent ones.
-  const reach = ({ index = Number.MAX_SAFE_INTEGER }: SavedFile): number => index;
-  const [best] = [log, ...copies, backup].filter((file) => file !== undefined).sort((a, b) => reach(b) - reach(a));
+  const [best] = [log, ...copies, backup]
+    .filter((file) => file !== undefined)
+    .sort((a, b) => (a.index === undefined || b.index === undefined ? b.takenMs - a.takenMs : b.index - a.index));
   if (best === undefined) return undefined;
   const { at, path, sizeBytes, takenMs, rows } = best;
   return { servers: [], at, path, sizeBytes, lastWriteMs: takenMs, rows };

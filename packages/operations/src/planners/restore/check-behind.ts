@@ -82,7 +82,7 @@ function checkLogs(
   const diverged = facts.diverged?.find(({ database }) => database === key);
   if (diverged !== undefined)
     report(
-      `${diverged.member} may have been rolled back: its log is shorter than that of ${path}, but has later writes`,
+      `${diverged.member} may have been rolled back: its log is no longer than that of ${path}, but has later writes`,
       REMEDY,
     );
   const newer = newerFiles(facts, source);
