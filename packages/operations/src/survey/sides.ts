@@ -167,7 +167,7 @@ function bestSavedFile(situation: Situation, id: string): (SideFile & Pick<Side,
     .filter(({ cid }) => cid !== id)
     .map((file) => ({ ...file, index: lineage.sourceOfUnused(file)?.index }));
   // The catalogue has no index for a cluster's latest backup if that is not among the recent ones.
-  const [best] = [log, ...copies, backup]
+  const [best] = [log, backup, ...copies]
     .filter((file) => file !== undefined)
     .sort((a, b) => (a.index === undefined || b.index === undefined ? b.takenMs - a.takenMs : b.index - a.index));
   if (best === undefined) return undefined;
