@@ -8,13 +8,12 @@ import { play, type Result } from "./play.ts";
  */
 export async function shrink(history: History, kind: string): Promise<History> {
   const isOptional = ({ type }: Event): boolean =>
-    history.automatic === undefined
-      ? type !== "install"
-      : ["wait", "compact", "doctor", "schedule backups"].includes(type);
+    history.automatic === undefined || ["wait", "compact", "doctor", "schedule backups"].includes(type);
   let { events } = history;
   for (let before = Number.POSITIVE_INFINITY; events.length < before;) {
     before = events.length;
-    for (let at = events.length - 1; at >= 0; at--) {
+    // The first event installs the site.
+    for (let at = events.length - 1; at > 0; at--) {
       if (!isOptional(events[at]!)) continue;
       const shorter = events.toSpliced(at, 1);
       const { violations } = await play({ ...history, events: shorter });
