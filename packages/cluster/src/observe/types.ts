@@ -108,8 +108,18 @@ export type DiskFacts = {
   readonly isVolatile?: boolean;
   /** What tells that file system from the one below its mount point. Formatting the disk again changes none of it. */
   readonly volume?: { readonly type: string; readonly sizeBytes: number; readonly isRoot: boolean };
+  /** What the disk guard has last decided about this database, in the host's current boot. */
+  readonly guard?: GuardVerdict;
   /** By how much the host's clock is at least ahead of this machine's; negative if it is behind. Absent below 1 s. */
   readonly clockOffsetMs?: number;
+};
+
+/** The record that a disk guard leaves beside the database file whenever it runs. */
+export type GuardVerdict = {
+  /** `wiped`: the server is blocked because its file has disappeared. `refused`: it is blocked for another reason. */
+  readonly verdict: "admitted" | "wiped" | "refused";
+  /** The guard's own words. */
+  readonly message: string;
 };
 
 /** What a standalone server shows beyond `_Server`. What it did not answer is absent. */

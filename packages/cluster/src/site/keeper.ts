@@ -1,6 +1,7 @@
 /** What a site file lets `ovnha keep` do. */
 
 /**
+ * - `heal`: every repair below that discards nothing. The standard installation allows this.
  * - `start`: starts a server that is down and has its own, sound file.
  * - `remove-ids`: removes the ids of servers whose hosts were wiped, replaced or retired.
  * - `rejoin`: lets a member without data join, after it has removed the member's old id.
@@ -11,6 +12,7 @@
  * - `remove-retired`: removes the voter of a Kube-OVN master whose Node was deleted or unlabelled, and that has a successor.
  */
 export const KEEPER_RIGHTS = [
+  "heal",
   "start",
   "remove-ids",
   "rejoin",

@@ -12,7 +12,11 @@ export function limitsOf({ keeper }: Site): Readonly<Record<keyof typeof KEEPER_
   };
 }
 
-/** Returns whether `keeper.may` lists at least one of these entries. */
+/** The entries that `heal` stands for. Without `contain`, none of them may set a client's rows aside. */
+export const HEALING: readonly KeeperRight[] = ["start", "remove-ids", "rejoin", "hand-over", "rebuild", "restore"];
+
+/** Returns whether `keeper.may` allows at least one of these entries, by its name or through `heal`. */
 export function mayDo({ keeper }: Site, ...rights: readonly KeeperRight[]): boolean {
-  return rights.some((right) => keeper?.may?.includes(right) === true);
+  const { may = [] } = keeper ?? {};
+  return rights.some((right) => may.includes(right) || (may.includes("heal") && HEALING.includes(right)));
 }
