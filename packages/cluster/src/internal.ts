@@ -87,6 +87,7 @@ export { ServerNames } from "./reach/edge/server-names.ts";
 export { type SiteProblem, SiteSource } from "./reach/edge/site-source.ts";
 export { CHART_BACKUPS_PREFIX, KEEPER_PATHS, parseChartDeployment } from "./reach/kubernetes/chart-volumes.ts";
 export { DISK_GUARD, DISK_GUARD_OBJECTS, DISK_GUARD_RECORD } from "./reach/kubernetes/disk-guard.ts";
+export { admitOnKubernetes } from "./reach/kubernetes/edge/admit.ts";
 export { findOffsiteAddress, reachChartVolumes } from "./reach/kubernetes/edge/chart-volumes.ts";
 export { publishEvent } from "./reach/kubernetes/edge/events.ts";
 export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";

@@ -158,6 +158,8 @@ export interface PlatformState extends Omit<RepairObstacles, "webhooks"> {
   readonly workloadUid?: string | undefined;
   /** The chart's disk guard keeps wiped members from bootstrapping a cluster. */
   readonly hasDiskGuard?: boolean | undefined;
+  /** The databases of which an operator has admitted a bootstrap within the last hour. Missing without the chart's disk guard. */
+  readonly admitted?: readonly DatabaseKey[] | undefined;
   /** Gives the workload of the databases its replicas back. Empty if it has them. */
   readonly scaleUp: readonly Command[];
   /** The same for the controller. */

@@ -5,7 +5,7 @@ import { runnerOf } from "../../edge/runners.ts";
 import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
 import type { PlatformState, Site } from "../../../site/site.ts";
 import { repairObjects } from "../admission.ts";
-import { DISK_GUARD, DISK_GUARD_OBJECTS } from "../disk-guard.ts";
+import { admittedIn, DISK_GUARD, DISK_GUARD_OBJECTS } from "../disk-guard.ts";
 import { FREEZE, HOLD } from "../holds.ts";
 import { unsafeLeaderChecker } from "../leader-checker.ts";
 import { clusterOf, liveSite, type PlacedPod } from "../live-site.ts";
@@ -98,7 +98,7 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
     onNote?.(
       `${workloads.controller.name} is scaled to 0. ovnha will scale it back up only if it has a record of scaling it down`,
     );
-  const [masters, hasDiskGuard] = await Promise.all([
+  const [masters, guard] = await Promise.all([
     readMasters(at, workloads, listed, signal),
     readDiskGuard(at, workloads.central, signal),
   ]);
@@ -106,14 +106,20 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
   let podRejection = await dryRun(live, hasFileJobs());
   // A quota may have room for the first pod only.
   if (podRejection === undefined && !(await startFilePods(live, signal))) podRejection = await dryRun(live);
-  return withObstacles(live, { leaderChecker, podRejection, ...(hasDiskGuard && { hasDiskGuard }) });
+  return withObstacles(live, { leaderChecker, podRejection, ...guard });
 }
 
 /** Returns whether the chart's disk guard is known to work. */
-async function readDiskGuard(at: Cluster, { podSpec }: Workload, signal: AbortSignal | undefined): Promise<boolean> {
-  if (podSpec.volumes?.some(({ name }) => name === DISK_GUARD) !== true) return false;
+async function readDiskGuard(
+  at: Cluster,
+  { podSpec }: Workload,
+  signal: AbortSignal | undefined,
+): Promise<Partial<PlatformState>> {
+  if (podSpec.volumes?.some(({ name }) => name === DISK_GUARD) !== true) return {};
   const found = await kubectlGet(at, [...DISK_GUARD_OBJECTS, "--ignore-not-found"], signal).catch(skipUnreadable);
-  return found?.length === DISK_GUARD_OBJECTS.length;
+  return found?.length === DISK_GUARD_OBJECTS.length
+    ? { hasDiskGuard: true, admitted: admittedIn(found, Date.now()) }
+    : {};
 }
 
 /** Records the obstacles in the site, and removes rejected file pods so that no command waits for them. */
