@@ -11,7 +11,7 @@ export const DISK_GUARD_RECORD = "ovnha-disk-guard-record";
 export const DISK_GUARD_OBJECTS: readonly string[] = [`configmap/${DISK_GUARD}`, `configmap/${DISK_GUARD_RECORD}`];
 
 /** An admission is valid for this long around its time, so that a wrong clock cannot extend it. disk-guard.sh has the same limit. */
-export const ADMISSION_MS = 60 * 60_000;
+export const ADMISSION_MS: number = 60 * 60_000;
 
 const configMapSchema = z.object({
   metadata: z.object({ name: z.string() }),
