@@ -18,6 +18,7 @@ export {
   type AnswerError,
   type DatabaseObservation,
   type DiskFacts,
+  type GuardVerdict,
   type FileFacts,
   type MemberObservation,
   type Observation,

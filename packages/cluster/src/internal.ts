@@ -48,6 +48,7 @@ export { errorsToLookUp, hasNoWorker, needsDatapaths } from "./notices/readings.
 export { replacementStep } from "./notices/replacement-step.ts";
 export type { ClusterDoubt } from "./notices/types.ts";
 export { BACKUP_LAG_S, isKeeperSilent, isUploadLate } from "./notices/upkeep.ts";
+export { BOOT_ID_PATH, formatGuardVerdict, guardVerdictPath } from "./observe/disk/guard-verdict.ts";
 export { identityRecordPath, parseIdentityRecords, RECORD_BYTES_MAX } from "./observe/disk/identity-records.ts";
 export type { AcceptedData } from "./observe/identity-types.ts";
 export { parseSpace, SPACE_FORMAT, usableBytes } from "./observe/disk/usable-space.ts";

@@ -19,6 +19,14 @@ export interface FileIdentity {
   readonly lastIndex?: number | undefined;
 }
 
+/** What tells a file system from the one below its mount point. Neither a reboot nor formatting the disk changes it. */
+export interface Volume {
+  readonly mountPoint: string;
+  /** The directory of the file system that is mounted there. */
+  readonly root: string;
+  readonly sizeBytes: number;
+}
+
 export interface RememberedFile extends FileIdentity {
   readonly path: string;
   readonly sizeBytes: number;
@@ -27,6 +35,8 @@ export interface RememberedFile extends FileIdentity {
   readonly inode: string;
   /** The type of the file system, such as `ext4`. */
   readonly fileSystem: string;
+  /** Undefined: the mount is unknown, or an earlier release saved the identity. */
+  readonly volume?: Volume | undefined;
 }
 
 export interface Remembered {
@@ -56,6 +66,7 @@ const schema: z.ZodType<Remembered> = z.object({
       modifiedMs: z.number(),
       inode: z.string(),
       fileSystem: z.string(),
+      volume: z.object({ mountPoint: z.string(), root: z.string(), sizeBytes: z.number().min(0) }).optional(),
     }),
   ),
 });

@@ -36,6 +36,11 @@ const VOLATILE: Readonly<Record<string, string>> = {
 /** ovsdb-server needs locks and fsync, which depend on the file server here. */
 const NETWORK = new Set(["nfs", "nfs4", "cifs", "smb3", "9p", "fuse.glusterfs", "ceph", "fuse.sshfs"]);
 
+/** Returns whether file systems of this type keep their files in RAM. */
+export function isInMemory(type: string): boolean {
+  return VOLATILE[type] === IN_MEMORY;
+}
+
 export type MountKind = "persistent" | "volatile" | "network" | "read-only";
 
 /** Decides whether files on a mount survive a reboot, with the reason. */
@@ -95,10 +100,10 @@ export function describeRamMount(path: string, mounts: readonly Mount[]): string
   const mount = mountOf(path, mounts);
   if (mount === undefined) return undefined;
   const { type, mountPoint, upperDirectory } = mount;
-  if (VOLATILE[type] === IN_MEMORY) return `${type} mounted on ${mountPoint}`;
+  if (isInMemory(type)) return `${type} mounted on ${mountPoint}`;
   if (upperDirectory === undefined) return undefined;
   const upper = mountOf(upperDirectory, mounts);
   const isVisible = upper !== undefined && upper !== mount && upper.mountPoint !== "/";
-  const isInRam = isVisible ? VOLATILE[upper.type] === IN_MEMORY : HOST_RAM_PATH.test(upperDirectory);
+  const isInRam = isVisible ? isInMemory(upper.type) : HOST_RAM_PATH.test(upperDirectory);
   return isInRam ? `an overlay on ${mountPoint} that writes to ${upperDirectory}` : undefined;
 }

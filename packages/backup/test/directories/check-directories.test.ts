@@ -11,7 +11,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import type { Site } from "@ovnha/cluster";
+import { observe, type Site } from "@ovnha/cluster";
+import type { GuardVerdict } from "@ovnha/cluster/core";
+import { diskOf } from "@ovnha/cluster/internal/core";
 import { parseSite } from "@ovnha/cluster/internal";
 import { createCluster } from "@ovnha/dbfile";
 import { localRunner } from "@ovnha/runner";
@@ -98,6 +100,60 @@ describe("a check of the folders of a member", () => {
     expect((await check({ site }))[2].findings[0]?.remedy).toContain(`delete ${site.identity} here`);
     expect((await check({ site, remember: true, replace: true }))[2].remembered).toBe(true);
     expect((await check({ site })).slice(0, 2)).toEqual([true, []]);
+  });
+
+  describe("the verdict that an observation reads", () => {
+    async function verdictOf(site: Site): Promise<GuardVerdict | undefined> {
+      const { databases } = await observe(site, { extras: ["disk"] });
+      return diskOf(databases[0]!.members[0]!)?.guard;
+    }
+    const guard = async (site: Site): Promise<GuardVerdict | undefined> => {
+      await checkDirectories({ site, remember: true, leaveVerdict: true });
+      return verdictOf(site);
+    };
+    const edit = (path: string, from: RegExp, to: string): void =>
+      writeFileSync(path, readFileSync(path, "utf8").replace(from, to));
+
+    test("is left only by the guard, and counts only until the next boot", async () => {
+      const { site, file, folder } = await scene();
+      await check({ site, remember: true });
+      expect(await verdictOf(site)).toBeUndefined();
+      expect((await guard(site))?.verdict).toBe("admitted");
+      rmSync(file);
+      expect(await guard(site)).toEqual({ verdict: "wiped", message: expect.stringContaining(`${file} is missing`) });
+      edit(join(folder, ".ovnha-guard-nb"), /^boot /, "boot 0");
+      expect(await verdictOf(site)).toBeUndefined();
+    });
+
+    test.each([
+      ["another mount point", /"mountPoint": "/, '"mountPoint": "/mnt'],
+      ["another directory of the disk", /"root": "/, '"root": "/data'],
+      ["a disk of another size", /"sizeBytes": \d{7,}/, '"sizeBytes": 1'],
+      ["another type of file system", /"fileSystem": "/, '"fileSystem": "x'],
+      ["a volume that an earlier release did not save", /"volume"/, '"other"'],
+    ])("proves no wipe if the file was on %s", async (_where, from, to) => {
+      const { site, file } = await scene();
+      await guard(site);
+      edit(site.identity ?? "", from, to);
+      rmSync(file);
+      // Nothing outlives a reboot in RAM, whichever tmpfs it was.
+      const isInRam = /"fileSystem": "tmpfs"/.test(readFileSync(site.identity ?? "", "utf8"));
+      expect((await guard(site))?.verdict).toBe(isInRam ? "wiped" : "refused");
+    });
+
+    test("is `refused` for the file of another cluster", async () => {
+      const { site, file } = await scene();
+      await guard(site);
+      rmSync(file);
+      await createCluster({ path: file, schema: SCHEMA, localAddress: "tcp:10.0.0.1:6643" });
+      expect(await guard(site)).toEqual({ verdict: "refused", message: expect.stringContaining("IDENTITY_CHANGED") });
+    });
+
+    test("does not decide the start if it cannot be written", async () => {
+      const { site, folder } = await scene();
+      mkdirSync(join(folder, ".ovnha-guard-nb"));
+      expect((await check({ site, remember: true, leaveVerdict: true }))[0]).toBe(true);
+    });
   });
 
   test("with a corrupt identity file, starts a server that has its database and blocks one that has none", async () => {

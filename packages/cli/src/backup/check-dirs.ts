@@ -21,6 +21,7 @@ type Flags = RiskFlags & {
   readonly together?: boolean;
   readonly identity?: string;
   readonly remember?: boolean;
+  readonly leaveVerdict?: boolean;
   readonly moved?: Moved;
   readonly refusalCode?: number;
   readonly json?: boolean;
@@ -41,6 +42,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--identity <file>", "another file for the IDs, outside the checked directories")
     .option("--remember", "save the IDs if the check passes (default on the member)")
     .option("--no-remember", "do not save the IDs")
+    .option("--leave-verdict", "for the guard: let doctor and the keeper read the result")
     .option("--moved <from=to>", "check directory TO in place of FROM (repeatable)", readMoved)
     .option("--refusal-code <n>", "exit code if the start is refused (default: 1)", readExitCode)
     .option("--json", "print JSON")
@@ -57,6 +59,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         moved: flags.moved,
         remember: flags.remember ?? "if here",
         replace: flags.accept?.includes("new-identity"),
+        leaveVerdict: flags.leaveVerdict,
         signal: terminal.signal,
       });
       end(result.fit ? EXIT.good : (flags.refusalCode ?? EXIT.warning));

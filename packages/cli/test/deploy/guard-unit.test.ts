@@ -1,6 +1,6 @@
 /** Runs the shell script of the guard units with a mock of the check, to see which failures block a start. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -9,13 +9,16 @@ import { text } from "./files.ts";
 type Disk = "intact" | "wiped" | "new";
 
 describe.each(["ovnha-check-dirs@.service", "ovnha-check-dirs.service"])("%s", (name) => {
-  function allowsStart(check: string, disk: Disk, limitS = 60): boolean {
+  /** Runs the unit after an earlier start has left a verdict. */
+  function start(check: string, disk: Disk, limitS = 60): { isAllowed: boolean; verdict: string | undefined } {
     const root = temporaryFolder();
     onTestFinished(() => removeFolder(root));
     const [file, program] = [join(root, "ovn/ovnnb_db.db"), join(root, "program")];
     for (const directory of ["ovn", "ovnha"]) mkdirSync(join(root, directory));
     writeFileSync(program, `#!/bin/sh\n${check}\n`, { mode: 0o755 });
     writeFileSync(file, "");
+    const verdict = join(root, "ovn/.ovnha-guard-nb");
+    writeFileSync(verdict, "verdict wiped\n");
     if (disk !== "new") writeFileSync(join(root, "ovnha/identity.json"), JSON.stringify({ files: [{ path: file }] }));
     if (disk !== "intact") rmSync(file);
     const unit = text(name)
@@ -27,8 +30,18 @@ describe.each(["ovnha-check-dirs@.service", "ovnha-check-dirs.service"])("%s", (
       .replace("KILL 60", `KILL ${limitS}`);
     const setting = (key: string): string => new RegExp(`^${key}=(.*)`, "m").exec(unit)?.[1] ?? expect.fail(key);
     const { status } = spawnSync("sh", ["-c", setting("ExecStart")]);
-    return status === 0 || status === Number(setting("SuccessExitStatus"));
+    return {
+      isAllowed: status === 0 || status === Number(setting("SuccessExitStatus")),
+      verdict: existsSync(verdict) ? readFileSync(verdict, "utf8") : undefined,
+    };
   }
+
+  const allowsStart = (check: string, disk: Disk, limitS?: number): boolean => start(check, disk, limitS).isAllowed;
+
+  test("leaves no verdict if a server starts unchecked, and never proves a wipe without the check", () => {
+    expect(start("exit 1", "intact").verdict).toBeUndefined();
+    expect(start("exit 1", "wiped").verdict).toMatch(/^boot [0-9a-f-]{36}\nverdict refused\nsays .* exit code 1, /);
+  });
 
   test("follows the verdict of the check", () => {
     expect(allowsStart("exit 0", "wiped")).toBe(true);

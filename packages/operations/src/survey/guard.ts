@@ -24,11 +24,11 @@ export function guardedFile(
 
 /** Returns the entry with which the guard admits a file. It saves the Raft term and index again at the next start. */
 export function admitting(saved: RememberedFile, file: FileFacts): RememberedFile {
-  const { database, path, sizeBytes, modifiedMs, inode, fileSystem } = saved;
+  const { database, path, sizeBytes, modifiedMs, inode, fileSystem, volume } = saved;
   const model = file.format === "standalone" ? "standalone" : "clustered";
   const ids = { cid: file.clusterId, sid: file.serverId, address: file.address };
   // The script that resets a guard expects a comma after each ID, so none of them may be the last key.
-  return { database, model, ...ids, path, sizeBytes, modifiedMs, inode, fileSystem };
+  return { database, model, ...ids, path, sizeBytes, modifiedMs, inode, fileSystem, volume };
 }
 
 /**

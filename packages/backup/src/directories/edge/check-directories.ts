@@ -16,6 +16,7 @@ import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { replaceFile } from "@ovnha/client/util/edge/files";
+import { blockingVerdict, type Whereabouts } from "../guard-verdict.ts";
 import { formatRemembered, IDENTITY_PATH, parseRemembered, type Remembered, type RememberedFile } from "../identity.ts";
 import { type Mount, mountOf, parseMounts } from "../mounts.ts";
 import {
@@ -28,6 +29,7 @@ import {
   type StalePid,
 } from "../verdict.ts";
 import { type Inspector, localInspector, remoteInspector } from "./inspector.ts";
+import { leaveVerdict } from "./leave-verdict.ts";
 import { inspectRam } from "./ram.ts";
 
 export interface CheckDirectoriesOptions {
@@ -48,6 +50,11 @@ export interface CheckDirectoriesOptions {
   readonly remember?: boolean | "if here" | undefined;
   /** With `remember`: writes it although the identity has changed, such as after a restore. */
   readonly replace?: boolean | undefined;
+  /**
+   * Leaves the verdict beside each database file, where `doctor` and the keeper take it for the disk guard's. Set it only if the
+   * result decides whether the servers start. It has no effect on another host.
+   */
+  readonly leaveVerdict?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -61,10 +68,12 @@ export interface CheckedDirectories extends CheckVerdict {
 /** What a restore, or a start script, changes on purpose. */
 const IDENTITY_CODES: ReadonlySet<string> = new Set(["WIPED", "WENT_BACK", "IDENTITY_CHANGED"]);
 
+const ADMITTED = { verdict: "admitted", message: "The server may start." } as const;
+
 /**
  * Checks the directories and database files of a member, and reports whether its servers may start. It refuses a start only
  * when starting would be worse, as with a wiped disk or another cluster's file. Every other problem is a warning.
- * It changes nothing, except with `remember`.
+ * It changes nothing, except with `remember` or `leaveVerdict`.
  *
  * @throws BackupError `NO_TOOL`, `ARGUMENT`, `IO`, `ABORTED`
  */
@@ -124,6 +133,16 @@ export async function checkMember(
   // A member that is kept off for one database would also be missing from the majority of the other.
   const isExcused = options.together === true && fitDatabases.length > 0;
   const verdict = { ...(isExcused ? withWarningsOnly(found) : found), fitDatabases };
+  if (options.leaveVerdict === true && inspector.isHere)
+    for (const [index, key] of keys.entries()) {
+      const { file } = layouts[index]!;
+      const isMissing = databaseFiles[index]?.state === "missing";
+      const before = isMissing ? facts.remembered?.files.find(({ path }) => path === file) : undefined;
+      const now = before && (await whereabouts(inspector, folderOf(file), mounts).catch(() => undefined));
+      // A server can also be blocked by the other database's fault.
+      const refusals = fitDatabases.includes(key) ? keys.flatMap(refusalsOf) : refusalsOf(key);
+      await leaveVerdict(file, key, verdict.fit ? ADMITTED : blockingVerdict(refusals, before, now));
+    }
   const isReplaced = options.replace === true;
   const learned = keys.filter((key) => refusalsOf(key).every(({ code }) => isReplaced && IDENTITY_CODES.has(code)));
   // An unreadable identity file stays: it is the only sign that a missing database once existed.
@@ -275,8 +294,7 @@ async function inspectFile(inspector: Inspector, path: string, mounts: readonly 
     if (found === undefined) return { state: "missing", path };
     const { damage, ...identity } = await inspector.identity(path);
     const { sizeBytes, modifiedMs, inode, uid, mode } = found;
-    const fileSystem = mountOf(await inspector.real(path), mounts)?.type ?? "unknown";
-    const file = { ...identity, path, sizeBytes, modifiedMs, inode, fileSystem };
+    const file = { ...identity, path, sizeBytes, modifiedMs, inode, ...(await whereabouts(inspector, path, mounts)) };
     return { state: "present", file, uid, mode, damage };
   } catch (error) {
     // A program that is missing says nothing about the file.
@@ -285,6 +303,14 @@ async function inspectFile(inspector: Inspector, path: string, mounts: readonly 
     const isDamaged = error instanceof DbFileError ? !["IO", "LIMIT"].includes(error.code) : !inspector.isHere;
     return { state: isDamaged ? "damaged" : "unreadable", path, reason: reasonOf(error) };
   }
+}
+
+async function whereabouts(inspector: Inspector, path: string, mounts: readonly Mount[]): Promise<Whereabouts> {
+  const mount = mountOf(await inspector.real(path), mounts);
+  if (mount === undefined) return { fileSystem: "unknown" };
+  const { type, mountPoint, root } = mount;
+  const sizeBytes = await inspector.capacity(path).catch(() => undefined);
+  return { fileSystem: type, volume: sizeBytes === undefined ? undefined : { mountPoint, root, sizeBytes } };
 }
 
 async function stalePid(inspector: Inspector, path: string): Promise<StalePid | undefined> {

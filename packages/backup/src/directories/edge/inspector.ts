@@ -33,6 +33,8 @@ export interface Inspector {
   real(path: string): Promise<string>;
   /** Returns what the user `uid` can still use of the file system. */
   free(path: string, uid: number): Promise<{ readonly bytes: number; readonly inodes: number | undefined }>;
+  /** Returns the size of the file system, in bytes. */
+  capacity(path: string): Promise<number>;
   names(path: string): Promise<readonly string[]>;
   text(path: string): Promise<string | undefined>;
   /** @throws DbFileError, or an `Error`, if the file cannot be read. */
@@ -78,6 +80,7 @@ export function localInspector(signal?: AbortSignal): Inspector {
       // File systems without a fixed number of inodes report 0 of 0.
       return { bytes: usableBytes(space, uid === 0), inodes: space.files === 0 ? undefined : space.ffree };
     },
+    capacity: (path) => statfs(path).then(({ blocks, bsize }) => blocks * bsize),
     names: async (path) => (await readdir(path)).slice(0, NAMES_MAX),
     text: (path) => readFile(path, "utf8").catch(missing),
     identity: (path) => nativeIdentity(path, signal),
@@ -158,6 +161,10 @@ export function remoteInspector(runner: Runner, servers: readonly DatabaseLayout
       const output = await must("stat", "-f", "-c", `${SPACE_FORMAT} %d %c`, "--", path);
       const [space = "", inodes, all] = output.trim().split(" ");
       return { bytes: usableBytes(parseSpace(space), uid === 0), inodes: all === "0" ? undefined : Number(inodes) };
+    },
+    async capacity(path) {
+      const { blocks, bsize } = parseSpace(await must("stat", "-f", "-c", SPACE_FORMAT, "--", path));
+      return blocks * bsize;
     },
     names: async (path) => (await must("ls", "-A", "--", path)).split("\n").slice(0, NAMES_MAX),
     async text(path) {

@@ -2,6 +2,7 @@
 import { ClusterError } from "../../error.ts";
 import type { DiskFacts } from "../types.ts";
 import { baseName, folderOf } from "../../site/profile.ts";
+import { parseGuardVerdict } from "./guard-verdict.ts";
 import { parseIdentityRecords } from "./identity-records.ts";
 import { parseSpace, usableBytes } from "./usable-space.ts";
 
@@ -54,11 +55,12 @@ export function readHostReport(text: string, path: string, isPod: boolean, seesN
   const [copyPath, seconds] = /^.*\.backup-(\d{10})\b.*$/.exec(lines("copy")[0] ?? "") ?? [];
   const copy = copyPath === undefined ? {} : { copy: { path: copyPath, madeMs: Number(seconds) * 1_000 } };
   const identity = parseIdentityRecords(lines("site")[0], lines("accepted")[0]);
+  const guard = parseGuardVerdict(lines("guard"), lines("boot")[0]);
   return {
     stat,
     pid,
     clockMs,
-    facts: { ...server, ...stale, ...copy, ...(identity && { identity }), ...spaceOf(lines) },
+    facts: { ...server, ...stale, ...copy, ...(identity && { identity }), ...(guard && { guard }), ...spaceOf(lines) },
   };
 }
 

@@ -1,4 +1,5 @@
 /** The POSIX shell scripts that examine a database file on its host. They change nothing. Paths are arguments, never code. */
+import { BOOT_ID_PATH, VERDICT_BYTES_MAX } from "./guard-verdict.ts";
 import { RECORD_BYTES_MAX } from "./identity-records.ts";
 import { SPACE_FORMAT } from "./usable-space.ts";
 
@@ -6,15 +7,17 @@ import { SPACE_FORMAT } from "./usable-space.ts";
 const STAMP = "%d:%i %f %s %Y %z %u";
 
 /**
- * Arguments: the database file, the control socket, the file's stamp at the last reading, the offset up to which it is known, and the
- * most bytes to send. Prints lines that begin with a word, up to "end"; see `readHostReport`. If the file has gained bytes, and not too
- * many, a line with an offset follows, and then the bytes from there on. It starts three programs if a server has the file open,
- * and otherwise a dozen, however many servers the host has. Each identity record adds one.
+ * Arguments: the database file, the control socket, the file's stamp at the last reading, the offset up to which it is known, the
+ * most bytes to send, and the file with the disk guard's verdict. Prints lines that begin with a word, up to "end"; see
+ * `readHostReport`. If the file has gained bytes, and not too many, a line with an offset follows, and then the bytes from there on.
+ * It starts three programs if a server has the file open, and otherwise a dozen, however many servers the host has. Each identity
+ * record adds one, and so does the verdict.
  */
 export const REPORT_SCRIPT: string = `
 LC_ALL=C QUOTING_STYLE=literal; export LC_ALL QUOTING_STYLE
-file=$1 control=$2 before=$3 known=$4 most=$5
+file=$1 control=$2 before=$3 known=$4 most=$5 verdict=$6
 die() { printf '%s\\n' "$*" >&2; exit 1; }
+tag() { while IFS= read -r line; do printf '%s %s\\n' "$1" "$line"; done; }
 finish() {
   echo end
   # The file was opened before stat(1) ran. If it still has the name, the stamp is its own.
@@ -71,6 +74,10 @@ for kind in site accepted; do
   [ -f "$record" ] && [ ! -L "$record" ] && text=$(exec head -c ${RECORD_BYTES_MAX} -- "$record") || continue
   case $text in *[[:cntrl:]]*) ;; *) printf '%s %s\\n' "$kind" "$text" ;; esac
 done
+if [ -f "$verdict" ] && [ ! -L "$verdict" ] && read -r boot < ${BOOT_ID_PATH}; then
+  echo "boot $boot"
+  head -c ${VERDICT_BYTES_MAX} -- "$verdict" | tag guard
+fi
 date '+clock %s'
 stat -f -c 'space %i ${SPACE_FORMAT} %T' -- "$folder/" /
 [ "$found" != none ] || stat -c 'owner %u' -- "$folder/"
@@ -80,7 +87,6 @@ if [ "$found" != none ] && [ "$holder" -ef "$file" ]; then
   finish
 fi
 
-tag() { while IFS= read -r line; do printf '%s %s\\n' "$1" "$line"; done; }
 command -v grep > /dev/null && command -v ls > /dev/null && [ $# -lt 50000 ] && [ -r /proc/1/comm ] || echo hidden
 if locked=$(stat -L -c %d:%i -- "$lock"); then
   echo "lock $locked"

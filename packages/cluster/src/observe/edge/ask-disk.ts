@@ -1,18 +1,22 @@
 /** The question about a member's disk. */
 import { readDisk } from "../disk/edge/read-disk.ts";
+import { guardVerdictPath } from "../disk/guard-verdict.ts";
+import { DATABASE_KEYS, DATABASE_NAMES } from "../../site/profile.ts";
 import type { Target } from "../../site/targets.ts";
 import { type Answer, type DiskFacts, type MemberObservation, serverRowOf } from "../types.ts";
 import { type AskOptions, timed } from "./ask.ts";
 
 /** Examines the file of a target. Returns undefined if no runner reaches it. */
 export async function askDisk(
-  { member, control, host, file: path }: Target,
+  { member, database, control, host, file: path }: Target,
   { timeoutMs, signal }: AskOptions,
   fileBytesMax: number | undefined,
 ): Promise<Answer<DiskFacts> | undefined> {
   if (host === undefined || path === undefined) return undefined;
+  const key = DATABASE_KEYS.find((one) => DATABASE_NAMES[one] === database);
+  const place = { member, control, path, verdictPath: key && guardVerdictPath(path, key), ...host };
   return await timed(`${path} (${host.runner.name})`, () =>
-    readDisk({ member, control, path, ...host }, { timeoutMs: timeoutMs + 10_000, fileBytesMax, signal }),
+    readDisk(place, { timeoutMs: timeoutMs + 10_000, fileBytesMax, signal }),
   );
 }
 
