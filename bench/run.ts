@@ -50,7 +50,8 @@ const ON_REQUEST: Readonly<Record<string, number>> = {
   offsite: 1_500,
   kubernetes: 900,
   keeper: 1_800,
-  "keeper-outage": 900,
+  "keeper-outage": 1_500,
+  "keeper-outage-kubernetes": 3_000,
   "restore-1gb": 6_000,
   memory: 3_600,
 };
