@@ -95,14 +95,14 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   }
 }
 
-/** Whether all hosts answer, and each database has a file on some, but not on a majority. Waiting brings no quorum back then. */
+/** Whether all hosts answer, and no database has a file on a majority. Waiting brings no quorum back then. */
 function lacksMostFiles(site: Site, facts: RestoreFacts): boolean {
   const { members, databases } = withoutRelays(site, facts).hosts;
   const hosts = members.filter((member) => member.reachable);
   const isLost = (key: DatabaseKey): boolean => {
     const found = hosts.flatMap((host) => host.databases[key] ?? []);
     const files = found.filter(({ file }) => file !== undefined).length;
-    return files > 0 && files < majorityOf(found.length);
+    return files < majorityOf(found.length);
   };
   return hosts.length === members.length && databases.every(isLost);
 }

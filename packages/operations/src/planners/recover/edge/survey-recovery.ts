@@ -93,7 +93,10 @@ function samplesFor(site: Site, survey: Survey): number {
   return isUnread ? 2 * SAMPLES_LEAST : SAMPLES_LEAST;
 }
 
-/** The disks show that the cluster cannot come back: each member still answers, or has neither a process nor a file. */
+/**
+ * The disks show that the cluster cannot come back: each member still answers, or has neither a process nor a file. If none answers,
+ * their guards must have blocked them, because a start script may otherwise be about to bootstrap a cluster.
+ */
 function isProvedLost({ works, servers, outcome }: Decision): boolean {
   if (outcome.kind !== "rebuild") return false;
   const gone = servers.filter(
@@ -103,6 +106,7 @@ function isProvedLost({ works, servers, outcome }: Decision): boolean {
     ({ state, disk, flaw }) => state === "answers" && disk !== undefined && flaw === undefined,
   );
   const isPlain = !works && outcome.questions.length === 0 && gone.length + left.length === servers.length;
+  if (left.length === 0) return isPlain && gone.every(({ disk }) => disk?.guard?.verdict === "wiped");
   return isPlain && left.length < majorityOf(servers.length) && left.some((server) => server === outcome.source);
 }
 
