@@ -22,10 +22,10 @@ type Flags = KubernetesFlags & { readonly site?: string; readonly interval: numb
 const INVALID_FILE = "its site file cannot be used, so it makes no repairs";
 
 const HELP = `
-By default the keeper only proposes repairs. Allow them in the site file:
-  keeper: { may: [start, remove-ids, rejoin, hand-over, contain, rebuild] }
-With "rebuild", the keeper creates a new cluster from a surviving member's file.
-Add "restore" to let it use the continuous backup when all members are wiped.
+The keeper only proposes repairs, unless the site file allows them:
+  keeper: { may: [heal] }
+"heal" is every repair that discards nothing, such as restoring wiped members.
+Add "contain" to let it discard a small cluster that they have bootstrapped.
 When a member is wiped or the quorum is lost, it saves an emergency backup.`;
 
 const INTERVAL_MS = { least: 100, most: 30_000 };

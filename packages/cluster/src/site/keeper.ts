@@ -35,7 +35,7 @@ export interface KeeperLimits {
   readonly actionsPerDay?: number | undefined;
   /** The keeper does not restore a continuous backup that ended longer ago than this, plus `evidenceSeconds`. Default: 3600. */
   readonly restoreMaxAgeSeconds?: number | undefined;
-  /** How many committed Raft log entries of each database a restore may lack, once every disk has been read. Default: 0. */
+  /** How many committed Raft log entries of each database a restore may lack, once every disk has been read. Default: 0, or 1000 with `heal`. */
   readonly restoreMaxLostEntries?: number | undefined;
   /** Receives a POST with JSON for each new decision. */
   readonly webhook?: string | undefined;

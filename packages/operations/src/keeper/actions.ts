@@ -14,6 +14,7 @@ import {
   northdNotPaused,
   stopsOtherNorthbound,
 } from "./preconditions/containment.ts";
+import { nothingDiscarded } from "./preconditions/healing.ts";
 import { identityConfirmed } from "./preconditions/identity.ts";
 import { sameInstallation } from "./preconditions/installation.ts";
 import type { Precondition } from "./preconditions/precondition.ts";
@@ -141,7 +142,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
     ...IMMEDIATE,
     description:
       "On Kubernetes without the disk guard, keeps the pods of wiped members from starting while the keeper waits for the evidence of a `rebuild` or `restore` that can follow.",
-    allowedBy: ["contain"],
+    allowedBy: ["contain", "heal"],
     preconditions: [...ALWAYS, noInterruptedRebuild],
     ledgerKey: KEYS.hold,
   },
@@ -195,6 +196,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       noUnknownServer,
       sameFileSystems,
       otherRepairsAllowed,
+      nothingDiscarded,
     ],
   },
   restore: {
@@ -223,6 +225,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       allMembersInSite,
       sameFileSystems,
       otherRepairsAllowed,
+      nothingDiscarded,
     ],
   },
   start: {

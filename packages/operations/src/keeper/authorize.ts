@@ -1,17 +1,22 @@
 /** The third stage of a round: applies the table in actions.ts to one candidate. */
+import { estimateMs } from "../planners/recover/summary.ts";
 import { timeText } from "../planners/recover/time-text.ts";
 import { ACTIONS } from "./actions.ts";
 import { isInterrupted } from "./attempts.ts";
 import type { KeeperContext } from "./context.ts";
-import { isConfirmed, type KeeperEvidence } from "./evidence.ts";
+import { isConfirmed, type KeeperEvidence, SIGHTINGS_MIN } from "./evidence.ts";
 import { limitsOf, mayDo } from "./limits.ts";
 import { countActionsToday } from "./past-actions.ts";
 import { unreadServers } from "./preconditions/absent-hosts.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
+import { isProvenWipe } from "./proven-wipe.ts";
 import { BACKOFF, backoffOf } from "./retry.ts";
 import type { ActionName, Candidate, KeeperDecision, Refusal } from "./types.ts";
 
 export const NOT_ALLOWED = "keeper.may does not allow the repair";
+
+/** For the pause before the next round, the last survey and the plan's simulation. */
+const SURVEY_SECONDS = 10;
 
 /** Returns the first precondition that the candidate fails. */
 export function checkPreconditions(context: KeeperContext, candidate: Candidate): Refusal | undefined {
@@ -42,15 +47,20 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   const isAtLimit =
     dailyLimit === "limited" && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts);
 
-  const seconds = Math.min(evidenceSeconds, evidenceSecondsMax);
-  if (seconds > 0 && !isConfirmed(evidence, needOf(candidate), seconds)) {
+  const seconds = isProvenWipe(context, candidate) ? 0 : Math.min(evidenceSeconds, evidenceSecondsMax);
+  const { sinceMs } = evidence.seen.get(needOf(candidate)) ?? {};
+  const hasLasted = (lasting: number): boolean => seconds === 0 || isConfirmed(evidence, needOf(candidate), lasting);
+  const dueMs = sinceMs === undefined || hasLasted(seconds) ? undefined : sinceMs + 1_000 * seconds;
+  const mayPrepare = right !== undefined && !isExhausted && !isAtLimit && isDue;
+  if (!hasLasted(seconds - (mayPrepare ? preparationSeconds(context, candidate, seconds) : 0))) {
     const text = `confirming that the fault persists before this repair: ${title}`;
-    const { sinceMs } = evidence.seen.get(needOf(candidate)) ?? {};
     if (isExhausted) return { ...wait(text), obstacle: "it has already tried the repair in the last 24 hours" };
     if (right === undefined) return { ...wait(text), obstacle: NOT_ALLOWED };
     if (isAtLimit) return { ...wait(text), obstacle: "it has reached keeper.actionsPerDay" };
-    if (sinceMs === undefined) return wait(text);
-    const dueMs = sinceMs + 1_000 * seconds;
+    if (dueMs === undefined) return wait(text);
+    // Slow hosts can take longer than the evidence time for the checks that it needs.
+    if (dueMs <= (context.facts.pace?.nowMs ?? context.facts.observation.endedMs))
+      return { ...wait(`${text}. The repair follows as soon as ${SIGHTINGS_MIN} checks have shown the fault`), dueMs };
     return { ...wait(`${text}. The repair is due at ${timeText(dueMs)}`), dueMs };
   }
 
@@ -71,7 +81,13 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   }
 
   if (!isDue) return wait(`the last attempt did not succeed, and the keeper will retry after a delay: ${title}`);
-  return { state: "acting", right, action, key, plan, losses, text: title };
+  return { state: "acting", right, action, key, plan, losses, text: title, dueMs };
+}
+
+/** Returns how much of the evidence time goes into preparing a new cluster's files. The keeper holds the operation lock meanwhile. */
+function preparationSeconds({ facts }: KeeperContext, { action, decisions }: Candidate, seconds: number): number {
+  if (facts.pace === undefined || ACTIONS[action].replacesCluster !== true) return 0;
+  return Math.min(seconds / 2, SURVEY_SECONDS + estimateMs(decisions) / 1_000);
 }
 
 /** Returns whether the limits leave room for an action, after `before` others that count toward `actionsPerDay`. */

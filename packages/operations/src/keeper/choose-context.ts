@@ -4,7 +4,6 @@ import { continuousBackupOf } from "../planners/recover/continuous.ts";
 import { type Decision, isSavedFile } from "../steps/decision.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import type { KeeperContext } from "./context.ts";
-import { mayDo } from "./limits.ts";
 import { contextOf } from "./make-context.ts";
 import { isPossible } from "./propose.ts";
 import type { KeeperFacts } from "./types.ts";
@@ -13,7 +12,9 @@ import type { KeeperFacts } from "./types.ts";
 export function chooseContext(site: Site, facts: KeeperFacts): KeeperContext {
   const complete = contextOf(site, facts);
   const files = complete.recovery.flatMap(({ key, clusterId }) => continuousBackupOf(facts, key, clusterId) ?? []);
-  if (files.length === 0 || !mayDo(site, "rebuild") || isPossible(complete, "restore")) return complete;
+  // That rebuild loses writes which the backup has, so `heal` does not cover it.
+  if (files.length === 0 || site.keeper?.may?.includes("rebuild") !== true || isPossible(complete, "restore"))
+    return complete;
   // The survivor may have gone back in time, and is then more than a few entries behind.
   if (complete.recovery.some(({ outcome }) => outcome.questions.some(({ rivals }) => rivals !== undefined)))
     return complete;

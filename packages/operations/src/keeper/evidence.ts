@@ -3,7 +3,7 @@ import type { Observation } from "@ovnha/cluster/core";
 import { elapsedBetween } from "@ovnha/cluster/internal/core";
 
 export const SIGHTINGS_MIN = 3;
-/** A longer gap between two observations restarts the evidence time, in ms. */
+/** If the keeper has not looked at the site for longer than this, the evidence time restarts. In ms. */
 export const GAP_MS_MAX = 60_000;
 
 /** How long each need has been observed without a break. It is not stored: a keeper that starts collects its own evidence. */
@@ -17,7 +17,8 @@ export interface KeeperEvidence {
 
 /**
  * Adds an observation to the evidence. While `isSuspended`, needs are not counted, because another operation may cause them.
- * `silences` are timed like needs, but do not mean that something is wrong.
+ * `silences` are timed like needs, but do not mean that something is wrong. `pausedMs` is the part of the time since the last
+ * observation in which the keeper did not inspect the site; by default, all of it.
  */
 export function collectEvidence(
   before: KeeperEvidence | undefined,
@@ -25,13 +26,16 @@ export function collectEvidence(
   needs: readonly string[],
   isSuspended: boolean,
   silences: readonly string[] = [],
+  pausedMs?: number,
 ): KeeperEvidence {
   const gapMs = before === undefined ? 0 : elapsedBetween(before.last, observation);
   const { startedMs, endedMs } = observation.monotonic ?? observation;
+  const isBroken = (pausedMs ?? gapMs) > GAP_MS_MAX;
   // An observation takes several seconds if it has to wait for a dead host.
-  const elapsedMs = before === undefined ? 0 : Math.min(gapMs + Math.max(0, endedMs - startedMs), GAP_MS_MAX);
+  const watchedMs = isBroken ? GAP_MS_MAX : gapMs + Math.max(0, endedMs - startedMs);
+  const elapsedMs = before === undefined ? 0 : watchedMs;
   const seen = (isSuspended ? [] : [...needs, ...silences]).map((need) => {
-    const past = gapMs > GAP_MS_MAX ? undefined : before?.seen.get(need);
+    const past = isBroken ? undefined : before?.seen.get(need);
     const now = past
       ? { ...past, forMs: past.forMs + elapsedMs, sightings: past.sightings + 1 }
       : { forMs: 0, sightings: 1, sinceMs: observation.endedMs };

@@ -9,6 +9,7 @@ import { limitsOf, mayDo } from "./limits.ts";
 import { describeLeftPause } from "./northd.ts";
 import { adviceFor, findProblem, type Problem } from "./problem.ts";
 import { propose } from "./propose.ts";
+import { describeSecondCluster } from "./second-cluster.ts";
 import type { Candidate, KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
 
 /** The keeper alerts if it is still waiting this long after the evidence time, in ms. A hold of the gate expires sooner. */
@@ -34,7 +35,8 @@ export function decideKeeper(
     ...(needs.danger ? [DANGER] : []),
   ];
   const isSuspended = facts.otherOperation !== undefined;
-  const evidence = collectEvidence(before, facts.observation, names, isSuspended, silencesOf(context));
+  const { observation, pace } = facts;
+  const evidence = collectEvidence(before, observation, names, isSuspended, silencesOf(context), pace?.pausedMs);
   const decision = choose(context, needs, evidence);
 
   const isOverdue = evidence.wrongMs > 1_000 * limitsOf(site).evidenceSeconds + OVERDUE_MS;
@@ -69,8 +71,8 @@ function findNeeds(context: KeeperContext): Needs {
   const refused = checked.filter(({ candidate }) => !passed.some(({ action }) => action === candidate.action));
   const { refusal } = refused.find(({ candidate }) => isRepair(candidate)) ?? refused[0] ?? {};
   const problem = repairs.length > 0 ? undefined : findProblem(context, refusal);
-  const [danger = leftPause(context, passed, problem)] = refused.flatMap((one) =>
-    dangerOf(context, one.candidate, one.refusal),
+  const [danger = splitBrain(context, passed, problem) ?? leftPause(context, passed, problem)] = refused.flatMap(
+    (one) => dangerOf(context, one.candidate, one.refusal),
   );
   return {
     urgent: passed.filter((candidate) => !isRepair(candidate)),
@@ -85,6 +87,18 @@ function dangerOf(context: KeeperContext, { action }: Candidate, refusal: Refusa
   const { danger } = ACTIONS[action];
   if (danger === undefined || refusal === undefined) return [];
   return [{ code: refusal.code, text: `${danger}, but ${refusal.text}`, ...adviceFor(context) }];
+}
+
+/** Returns the alert for a second cluster that the keeper is not about to stop. Every write to it is lost, so it cannot wait. */
+function splitBrain(
+  context: KeeperContext,
+  passed: readonly Candidate[],
+  problem: Problem | undefined,
+): Problem | undefined {
+  const text = passed.some(({ action }) => action === "contain") ? undefined : describeSecondCluster(context);
+  if (text === undefined) return undefined;
+  if (problem === undefined) return { code: "second-cluster", text, isSplitBrain: true, ...adviceFor(context) };
+  return { ...problem, text: `${text}; ${problem.text}`, isSplitBrain: true };
 }
 
 /** Returns the alert for a paused ovn-northd that the keeper is not about to resume. That is an outage, so it needs no evidence time. */

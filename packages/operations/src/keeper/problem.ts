@@ -13,7 +13,8 @@ import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
 import { connectionCause, doubtCode, doubtText, replacementStep } from "@ovnha/cluster/internal";
 
-export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups" | "tasks" | "isTaskInText">;
+export type Problem = Refusal &
+  Pick<KeeperDecision, "nextCommand" | "backups" | "tasks" | "isTaskInText" | "isSplitBrain">;
 
 /** Returns what is wrong, or undefined if the keeper may be idle. `refusal` is the failed precondition of a proposed repair. */
 export function findProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {

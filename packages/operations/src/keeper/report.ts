@@ -98,11 +98,11 @@ export class Reporter {
 
   /**
    * The text of a refusal names members and counts that change from round to round, so its code identifies it. Advice from before
-   * the loss of a quorum is out of date afterwards, even if the code is the same.
+   * the loss of a quorum or a split brain is out of date afterwards, even if the code is the same.
    */
-  #topicOf({ state, code, text, nextCommand }: KeeperDecision): string {
+  #topicOf({ state, code, text, nextCommand, isSplitBrain }: KeeperDecision): string {
     const isOutage = state === "needs-person" && this.lacksQuorum;
-    return [state, state === "stopped" ? text : (code ?? text), nextCommand, isOutage].join(" ");
+    return [state, state === "stopped" ? text : (code ?? text), nextCommand, isOutage, isSplitBrain].join(" ");
   }
 
   /** Returns whether the topic was reported before. */

@@ -48,6 +48,11 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   readonly workloadUid?: string | undefined;
   /** A reading of the Kube-OVN masters that is newer than the one in `site.platform`. */
   readonly kubernetes?: RepairObstacles | undefined;
+  /**
+   * From a keeper that runs in real time: how long it has paused since its last decision, in ms, and the time now. Such a keeper gets
+   * `acting` for a new cluster shortly before the evidence time ends, so that it can prepare the files meanwhile.
+   */
+  readonly pace?: { readonly pausedMs: number; readonly nowMs: number } | undefined;
   /** From `examine`. The keeper is not idle while this verdict or one of the `notices` is critical. */
   readonly verdict?: Verdict | undefined;
 };
@@ -64,8 +69,10 @@ export type KeeperDecision = {
   readonly isTaskInText?: boolean | undefined;
   /** For `restore`: the directory in which the keeper has found the backup. */
   readonly backups?: string | undefined;
-  /** While the keeper collects evidence for an allowed action: when it will have enough, in ms since 1970. */
+  /** While the keeper collects evidence for an allowed action: when it will have enough, in ms since 1970. It changes nothing sooner. */
   readonly dueMs?: number | undefined;
+  /** Clients can write to a second cluster, and the keeper does not stop it. */
+  readonly isSplitBrain?: boolean | undefined;
   /** While the keeper is waiting: why no repair will follow, unless something changes. */
   readonly obstacle?: string | undefined;
 } & (

@@ -7,6 +7,7 @@ import type { KeeperEvidence } from "../../src/keeper/evidence.ts";
 import { DANGER, decideKeeper } from "../../src/keeper/policy.ts";
 import type { PastAction } from "../../src/keeper/types.ts";
 import { ACTIONS } from "../../src/keeper/actions.ts";
+import { limitsOf } from "../../src/keeper/limits.ts";
 import { learnClusters, type ObservedClusters } from "../../src/keeper/observed-clusters.ts";
 import { learnVolumes, type Volumes } from "../../src/keeper/volumes.ts";
 import type { Step } from "../../src/plan/step.ts";
@@ -32,6 +33,7 @@ export interface AgentOptions {
   /** The member on whose host it runs. It shares the power and the disk of that host. */
   readonly on?: string | undefined;
   readonly kill?: Kill | undefined;
+  readonly hasGuards?: boolean | undefined;
   /** Replaces the policy, to plant a bug. */
   readonly decide?: typeof decideKeeper | undefined;
 }
@@ -87,7 +89,7 @@ class SimulatedKeeper {
   }
 
   next(all: Observation) {
-    const { on, siteAt, unreachableAt } = this.#options;
+    const { on, siteAt, unreachableAt, hasGuards } = this.#options;
     const { hosts } = this.#witness;
     const nowMs = all.endedMs;
     const wipes = on === undefined ? 0 : hosts.timesWiped(on);
@@ -104,6 +106,7 @@ class SimulatedKeeper {
       this.#witness.acting === undefined ? siteAt(nowMs) : this.#site!,
       hosts,
       unreachableAt(nowMs),
+      hasGuards,
     );
     this.#process ??= this.#keep(seen);
     return this.#process.next(seen).value;
@@ -177,7 +180,7 @@ class SimulatedKeeper {
     const isRestore = action === "restore" || plan.supersedes?.some((id) => this.#restores.has(id)) === true;
     if (isRestore) this.#restores.add(plan.id);
     const onStep = ({ id }: Step): number => {
-      if (id === "move") witness.judgeRebuild(plan, isRestore ? (site.keeper?.restoreMaxLostEntries ?? 0) : 0);
+      if (id === "move") witness.judgeRebuild(plan, isRestore ? limitsOf(site).restoreMaxLostEntries : 0);
       return this.#membersBeforeKill();
     };
     this.#plans++;

@@ -1,6 +1,6 @@
 /** `npm run proof:keeper [-- SCHEDULES]`: prints the tables of README.md. Fails if the keeper does new harm, or its rivals do none. */
 import { CONTENDERS, compare, EXPLAINED, harmedIn, seedsFrom, type Tally } from "./compare.ts";
-import { FIRST_WITH_BACKUP, FIRST_WITH_REPLACEMENT } from "./schedules.ts";
+import { FIRST_STANDARD, FIRST_WITH_BACKUP, FIRST_WITH_REPLACEMENT } from "./schedules.ts";
 
 const wanted = Number(process.argv[2] ?? 10_000);
 if (!Number.isInteger(wanted) || wanted < 1) throw new Error("give the number of schedules, such as 1000");
@@ -47,6 +47,8 @@ console.error(`${countWithBackup} schedules with a continuous backup follow`);
 const withBackup = compare(seedsFrom(FIRST_WITH_BACKUP, countWithBackup), { keeper: CONTENDERS.keeper }).keeper;
 console.error(`${countWithBackup} schedules with replaced masters follow`);
 const replaced = compare(seedsFrom(FIRST_WITH_REPLACEMENT, countWithBackup), { keeper: CONTENDERS.keeper }).keeper;
+console.error(`${countWithBackup} schedules of a standard installation follow`);
+const standard = compare(seedsFrom(FIRST_STANDARD, countWithBackup), { keeper: CONTENDERS.keeper }).keeper;
 
 const number = (value: number): string => value.toLocaleString("en");
 
@@ -58,13 +60,15 @@ function printRows(titles: Partial<Record<keyof Tally, string>>, columns: readon
 
 const { keeper } = tally;
 const [all, first] = [number(wanted), number(Math.min(wanted, RIVALS_MAX))];
-const moreColumns = `with a continuous backup, of ${number(countWithBackup)} | with replaced masters, of ${number(countWithBackup)}`;
+const moreColumns = ["with a continuous backup", "with replaced masters", "with `heal` alone"]
+  .map((family) => `${family}, of ${number(countWithBackup)}`)
+  .join(" | ");
 console.log(
   `| schedules in which | \`ovnha keep\`, of ${all} | ${moreColumns} | checker that deletes, of ${first} | checker that stops, of ${first} |`,
 );
-printRows(DIFFERENCES, [keeper, withBackup, replaced, tally.count, tally.leader]);
+printRows(DIFFERENCES, [keeper, withBackup, replaced, standard, tally.count, tally.leader]);
 console.log(`\n| schedules in which the keeper | of ${all} | ${moreColumns} |`);
-const families = [keeper, withBackup, replaced];
+const families = [keeper, withBackup, replaced, standard];
 printRows(DEEDS, families);
 const harmed = families.flatMap(harmedIn).filter((seed) => !EXPLAINED.includes(seed));
 console.log(
@@ -72,8 +76,12 @@ console.log(
 );
 console.log(`It prolonged an outage in: ${families.flatMap((one) => one.longerOutage).join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;
-const hasUsedRights = [keeper.contained, keeper.rebuilt, withBackup.restored, replaced.removedRetired].every(
-  (seeds) => seeds.length > 0,
-);
-const wrong = families.flatMap((one) => one.wrongRebuild);
+const hasUsedRights = [
+  keeper.contained,
+  keeper.rebuilt,
+  withBackup.restored,
+  replaced.removedRetired,
+  standard.restored,
+].every((seeds) => seeds.length > 0);
+const wrong = [...families.flatMap((one) => one.wrongRebuild), ...standard.destroyed];
 process.exitCode = harmed.length + wrong.length === 0 && isSensitive && hasUsedRights ? 0 : 1;

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { ACTIONS } from "../../src/keeper/actions.ts";
 import { GAP_MS_MAX, SIGHTINGS_MIN } from "../../src/keeper/evidence.ts";
+import { HEALING } from "../../src/keeper/limits.ts";
 import { OVERDUE_MS } from "../../src/keeper/policy.ts";
 import { BACKOFF } from "../../src/keeper/retry.ts";
 
@@ -46,6 +47,8 @@ The rules are generated from \`packages/operations/src/keeper/actions.ts\`.
 |---|---|---|
 ${rows(purposes)}
 
+The entry \`heal\` also stands for ${HEALING.map(code).join(", ")}, as long as they set no client's rows aside.
+
 ## Preconditions
 
 The keeper considers only repairs that \`ovnha recover\` would plan without extra flags. If a problem needs manual action instead,
@@ -63,7 +66,8 @@ ${rows(rules)}
 ${rows(limits)}
 
 To avoid reacting to a brief fault, most actions wait for \`evidenceSeconds\`. Every check during that time must call for the same repair.
-There must be at least ${SIGHTINGS_MIN} checks, no more than ${GAP_MS_MAX / 1_000} s apart.
+There must be at least ${SIGHTINGS_MIN} checks, with pauses of at most ${GAP_MS_MAX / 1_000} s between them. The checks themselves may take any time.
+\`rejoin\`, \`rebuild\` and \`restore\` start at once if [the disk guards prove the wipe](../operate/keeper.md#how-soon-it-repairs).
 If a member cannot be read, \`contain\` and \`resume\` wait until it has been silent for \`evidenceSeconds\`, but at most ${ACTIONS.contain.silenceSecondsMax} s.
 After an unsuccessful attempt, the keeper waits ${BACKOFF.firstMs / 1_000} s before any retry, and doubles the delay each time, up to ${BACKOFF.mostMs / 60_000} minutes.
 
@@ -80,6 +84,7 @@ change a server or a file. The keeper finishes an interrupted action even after 
 | \`already-tried\` | The action is needed again, but has reached its attempt limit for the last 24 hours. If it is a repair, no other repair runs either. |
 | \`daily-limit\` | The keeper has reached the \`actionsPerDay\` limit. |
 | \`keeps-failing\` | The last ${BACKOFF.alertAfter} or more attempts were unsuccessful. The keeper alerts and keeps trying. |
+| \`second-cluster\` | Clients can write to a second cluster, and the keeper does not stop it. This alert needs only the client ports, and does not wait for \`evidenceSeconds\`. It has the code of a precondition instead if no repair can follow. |
 | \`no-action\` | A database has a fault that the keeper cannot repair. |
 | \`overdue\` | The keeper is still waiting ${OVERDUE_MS / 60_000} minutes after \`evidenceSeconds\` has elapsed, for example because the fault keeps changing. |
 

@@ -1,5 +1,5 @@
 /** Runs the keeper's policy for a few rounds on a simulated site with both databases. */
-import type { History } from "@ovnha/cluster/core";
+import type { DiskFacts, History } from "@ovnha/cluster/core";
 import { EMPTY_DATABASE, type KeeperLimits, type KeeperRight } from "@ovnha/cluster/internal/core";
 import type { KeeperDecision } from "../../src/index.ts";
 import type { KeeperEvidence } from "../../src/keeper/evidence.ts";
@@ -25,12 +25,19 @@ export const seen = (index = LAST, term = 7, more: { cutTo?: number } = {}): His
   ),
 });
 
-export function onDisks(survey: Survey, volumeOf: (member: string) => typeof DISK): Survey {
+/** What the disk guard has decided in this boot, by member. */
+type Verdicts = Readonly<Record<string, NonNullable<DiskFacts["guard"]>["verdict"]>>;
+
+export function onDisks(survey: Survey, volumeOf: (member: string) => typeof DISK, guards: Verdicts = {}): Survey {
+  const factsOf = (member: string) => ({
+    volume: volumeOf(member),
+    ...(guards[member] && { guard: { verdict: guards[member], message: "the guard's words" } }),
+  });
   const databases = survey.observation.databases.map((one) => ({
     ...one,
     members: one.members.map((member) =>
       member.disk?.ok === true
-        ? { ...member, disk: { ...member.disk, value: { ...member.disk.value, volume: volumeOf(member.member) } } }
+        ? { ...member, disk: { ...member.disk, value: { ...member.disk.value, ...factsOf(member.member) } } }
         : member,
     ),
   }));
@@ -64,6 +71,9 @@ export type Case = More &
     may?: readonly KeeperRight[];
     limits?: KeeperLimits;
     m1?: typeof DISK;
+    guards?: Verdicts;
+    /** The time between two rounds, and the part of it in which a keeper that runs in real time pauses. */
+    pace?: { readonly everyMs: number; readonly pausedMs: number; readonly lateMs?: number };
     settings?: Partial<typeof site>;
   };
 
@@ -73,6 +83,8 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
     may = ALL,
     limits,
     m1 = DISK,
+    guards,
+    pace,
     actions = [],
     volumes = VOLUMES,
     halfDone,
@@ -88,10 +100,10 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
     settings,
     ...more
   } = given;
-  const survey = onDisks(surveyOf(fault, { history: seen(), ...more }), (name) => (name === "m1" ? m1 : DISK));
+  const survey = onDisks(surveyOf(fault, { history: seen(), ...more }), (name) => (name === "m1" ? m1 : DISK), guards);
   let evidence: KeeperEvidence | undefined;
   return [0, 1, 2, 3, 4].map((round) => {
-    const atMs = survey.observation.endedMs + 20_000 * round;
+    const atMs = survey.observation.endedMs + (pace?.everyMs ?? 20_000) * round;
     const observation = { ...survey.observation, startedMs: atMs, endedMs: atMs };
     const facts = {
       ...survey,
@@ -108,6 +120,7 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
       workloadUid,
       endedStops,
       isRebuildUnsafe,
+      pace: pace && { pausedMs: pace.pausedMs, nowMs: atMs + (pace.lateMs ?? 0) },
     };
     const next = decideKeeper(
       { ...site, ...settings, keeper: { may, evidenceSeconds: 60, ...limits } },

@@ -27,6 +27,8 @@ export interface Schedule extends AgentOptions {
 export const FIRST_WITH_BACKUP = 100_001;
 /** From this seed on, the site also runs Kube-OVN, whose masters are replaced or return. Half of the schedules end with an outage. */
 export const FIRST_WITH_REPLACEMENT = 200_001;
+/** From this seed on, the site is a standard installation: a continuous backup, `heal`, and in half of the schedules working guards. */
+export const FIRST_STANDARD = 300_001;
 
 /** Faults begin until then, and have ended at `CALM`. Then an operator starts every server that has a file. In seconds. */
 const [LAST_FAULT, CALM] = [110, 280];
@@ -198,13 +200,17 @@ function addReplacement(story: Story): Plot {
 }
 
 export function scheduleOf(seed: number): Schedule {
+  const isStandard = seed >= FIRST_STANDARD;
+  const hasGuards = isStandard && seed % 2 === 1;
   const story = new Story(seed);
   const { draw, hosts, edits, mounts, silences, nodes } = story;
   const members = [...hosts];
-  const [hasBackup, isKubeOvn] = [seed >= FIRST_WITH_BACKUP, seed >= FIRST_WITH_REPLACEMENT];
+  const [hasBackup, isKubeOvn] = [seed >= FIRST_WITH_BACKUP, seed >= FIRST_WITH_REPLACEMENT && !isStandard];
   const { episodes, outageAt, calmAt } = isKubeOvn ? addReplacement(story) : addFaults(story, hasBackup);
   story.at(calmAt, { heal: "all" });
   for (const member of hosts) story.at(calmAt, { start: member, boot: "same-disk" });
+  // A guard lets no start script run on an empty disk.
+  if (hasGuards) for (const step of story.steps) if ("boot" in step) block(step);
   const scenario = readScenario({
     version: 1,
     name: `schedule-${seed}`,
@@ -220,6 +226,7 @@ export function scheduleOf(seed: number): Schedule {
     const wanted = [...members, ...made.flatMap(({ add }) => add ?? [])].filter((name) => !gone.includes(name));
     const site = siteOf(wanted, retired, hasBackup);
     const changes = nodes.filter(({ at }) => at * 1_000 <= nowMs);
+    if (isStandard) return { ...site, keeper: { ...site.keeper, may: ["heal"] } };
     return isKubeOvn ? onKubeOvn(site, members, changes) : site;
   };
   return {
@@ -229,6 +236,7 @@ export function scheduleOf(seed: number): Schedule {
     retired: nodes.filter(({ is }) => is === "retired").map(({ name }) => name),
     mounts,
     episodes,
+    hasGuards,
     siteAt,
     unreachableAt: (nowMs) =>
       silences.filter(({ from, to }) => from * 1_000 <= nowMs && nowMs < to * 1_000).map(({ member }) => member),
@@ -240,7 +248,12 @@ export function scheduleOf(seed: number): Schedule {
   };
 }
 
-/** Adds what Kubernetes shows of the nodes, and the keeper's settings from the installation guide. */
+function block(step: Record<string, unknown>): void {
+  step["boot"] = "same-disk";
+  delete step["via"];
+}
+
+/** Adds what Kubernetes shows of the nodes, and allows every action. */
 function onKubeOvn(site: Site, first: readonly string[], changes: readonly NodeChange[]): Site {
   const states = new Map<string, NodeChange["is"]>(first.map((name) => [name, "ready"]));
   for (const { name, is } of changes) states.set(name, is);

@@ -21,8 +21,17 @@ export interface Past {
   readonly ageMs: number;
 }
 
+/** Like the guard in a pod, this one cannot tell a wiped disk from one that is not mounted. */
+const BLOCKED = { verdict: "wiped", message: "the database file has disappeared" } as const;
+
 /** Keeps the members of the site, and adds their file systems. `unreachable`: hosts that work, but do not answer the keeper. */
-export function sight(all: Observation, site: Site, hosts: Hosts, unreachable: readonly string[]): Observation {
+export function sight(
+  all: Observation,
+  site: Site,
+  hosts: Hosts,
+  unreachable: readonly string[],
+  hasGuards = false,
+): Observation {
   const seenOf = (seen: MemberObservation): MemberObservation => {
     const { member, disk } = seen;
     if (unreachable.includes(member)) {
@@ -31,7 +40,9 @@ export function sight(all: Observation, site: Site, hosts: Hosts, unreachable: r
       return { member, asked: {}, server: silence, status: silence, disk: silence };
     }
     const volume = hosts.isMounted(member) ? DISK : ROOT;
-    return disk?.ok === true ? { ...seen, disk: { ...disk, value: { ...disk.value, volume } } } : seen;
+    if (disk?.ok !== true) return seen;
+    const guard = hasGuards && disk.value.file === undefined ? { guard: BLOCKED } : {};
+    return { ...seen, disk: { ...disk, value: { ...disk.value, volume, ...guard } } };
   };
   const seen = all.databases[0]?.members ?? [];
   const members = site.members.flatMap(({ name }) => seen.find(({ member }) => member === name) ?? []).map(seenOf);

@@ -3,8 +3,7 @@ import { ClusterError } from "@ovnha/cluster/core";
 import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { withRemedy } from "@ovnha/client/util/with-remedy";
 import type { LastRecovery } from "../../execute/edge/recovery-journals.ts";
-import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
-import { VARIATIONS_MIN } from "../../plan/render.ts";
+import { REBUILD_VARIATIONS, rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import { PlanError } from "../../plan/error.ts";
 import { hasFinished } from "../../plan/progress.ts";
 import { planRecovery, type RecoveryPlan } from "../../planners/recover/plan.ts";
@@ -52,9 +51,6 @@ async function prepareUndo(site: Site, found: RecoveryState, request: RecoveryRe
     );
   return await rehearsed(site, planTakeBack(site, survey, newest, request.undo === "lose writes"), found, request);
 }
-
-/** Clients wait for a rebuild, so its simulation ends after twice the runs that a verdict needs. */
-const REBUILD_VARIATIONS = 2 * VARIATIONS_MIN;
 
 async function rehearsed(
   site: Site,

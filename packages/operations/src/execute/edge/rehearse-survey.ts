@@ -1,11 +1,15 @@
 /** The rehearsal of a plan that was made from a survey. */
 import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../plan/plan.ts";
+import { VARIATIONS_MIN } from "../../plan/render.ts";
 import { resumeBlockers } from "../../planners/resume.ts";
 import { type RehearsePlanOptions, rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { findRelays, markRelays } from "../../survey/relays.ts";
 import type { Survey } from "../../survey/survey.ts";
+
+/** Clients wait for a rebuild, so its simulation ends after twice the runs that a verdict needs. */
+export const REBUILD_VARIATIONS: number = 2 * VARIATIONS_MIN;
 
 /**
  * Rehearses a plan against the survey that it was made from, ovn-northd included. The plan has decided which cluster is the site's

@@ -21,6 +21,7 @@ import { countSetAside } from "./count-set-aside.ts";
 import type { Facts } from "./examine.ts";
 import { type Entry, readLedger, writeLedger } from "./ledger.ts";
 import { pastRebuilds, type SavedState } from "./saved-state.ts";
+import { lastsUntilDue } from "./until-due.ts";
 
 export interface Execution {
   readonly site: Site;
@@ -54,15 +55,20 @@ export async function executeAction(execution: Execution): Promise<KeeperResult>
 }
 
 async function runPlan({ site, decision, survey, state, signal, onProgress }: Execution): Promise<KeeperResult> {
-  const { plan, key, text } = decision;
+  const { plan, key, text, dueMs } = decision;
   const { replacesCluster = false, waitsForHosts } = ACTIONS[decision.action];
   const { actions, history } = survey;
   const record = (outcome: Entry["outcome"]): Promise<void> =>
     writeLedger(site, { id: plan.id, key, outcome }, actions);
   let isRecorded = false;
+  let declined = "another keeper may have already acted";
   // This runs under the operation lock, so of two keepers that have decided the same, the second finds the entry of the first.
   const confirm = async (): Promise<boolean> => {
     if (isRecorded) return true;
+    if (dueMs !== undefined && !(await lastsUntilDue(site, survey.observation, dueMs, signal))) {
+      declined = "the fault has changed before the repair was due";
+      return false;
+    }
     const { entries, isWhole } = await readLedger(site);
     if (!isWhole || entries.some(({ id }) => !actions.some((known) => known.id === id))) return false;
     await record("begun");
@@ -78,8 +84,7 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
     },
   );
   if (result.outcome === "not begun") return { outcome: "refused", text: `${text}: ${result.reason}` };
-  if (result.outcome === "declined")
-    return { outcome: "refused", text: `${text}: skipped, because another keeper may have already acted` };
+  if (result.outcome === "declined") return { outcome: "refused", text: `${text}: skipped, because ${declined}` };
 
   const outcome = outcomeOf(decision, result);
   if (replacesCluster && outcome !== "refused") await recordRebuild(state, plan, outcome === "done");

@@ -1,11 +1,11 @@
 /** A keeper of a real cluster. A round has five stages: examine, propose, authorize, execute and report. */
-import type { FoundNotice } from "@ovnha/cluster/core";
-import { elapsedBetween, type Site } from "@ovnha/cluster/internal/core";
+import type { FoundNotice, Observation } from "@ovnha/cluster/core";
+import { serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import { withWorkloads } from "@ovnha/cluster";
 import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { hasUnconfirmedFinding } from "../../examine/edge/examine.ts";
-import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
+import { REBUILD_VARIATIONS, rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import { storageWarnings } from "../../memory/edge/ram.ts";
 import { checkOptions } from "../../safety.ts";
@@ -15,10 +15,10 @@ import { ACTIONS } from "../actions.ts";
 import { DAY_MS } from "../attempts.ts";
 import { failureAlert } from "../authorize.ts";
 import { retiredAddresses } from "../make-context.ts";
-import { GAP_MS_MAX, type KeeperEvidence } from "../evidence.ts";
+import type { KeeperEvidence } from "../evidence.ts";
 import { limitsOf, mayDo } from "../limits.ts";
 import { countActionsToday, mayHaveLeftovers } from "../past-actions.ts";
-import { decideKeeper } from "../policy.ts";
+import { DANGER, decideKeeper } from "../policy.ts";
 import { hasOtherCluster, hasQuorum } from "../quorum.ts";
 import { replacementOf } from "../replacement.ts";
 import { Reporter, type ReportOptions } from "../report.ts";
@@ -68,6 +68,9 @@ export class Keeper {
   #evidence: KeeperEvidence | undefined;
   /** The last examination, if it found a healthy site. */
   #quiet: { readonly examined: Examined; readonly siteJson: string; readonly atMs: number; polls: number } | undefined;
+  /** When the keeper last decided or acted, and how long it has paused since, by the monotonic clock. A round that failed counts as a pause. */
+  #decidedMs = performance.now();
+  #pausedMs = 0;
   #uncertainRounds = 0;
   #needsSurvey = false;
   /** When the next round is worth running early, in ms since 1970. */
@@ -98,6 +101,7 @@ export class Keeper {
    */
   async round(written: Site): Promise<KeeperResult | undefined> {
     this.#nextRoundMs = Infinity;
+    this.#pausedMs = performance.now() - this.#decidedMs;
     const examined = (await this.#lastIfUnchanged(written)) ?? (await this.#examine(written));
     if (hasOutage(examined) || examined.facts.otherOperation !== undefined) this.#fullBackup.cancel();
     else if (examined.decision.state === "idle") void this.#fullBackup.takeIfDue(written, examined.facts);
@@ -206,9 +210,12 @@ export class Keeper {
   }
 
   #decide(site: Site, facts: Facts): KeeperDecision {
-    const own = { actions: this.#attempts(facts), isRebuildUnsafe: this.#isRebuildUnsafe };
+    const pace = { pausedMs: this.#pausedMs, nowMs: Date.now() };
+    const own = { actions: this.#attempts(facts), isRebuildUnsafe: this.#isRebuildUnsafe, pace };
     const { decision, evidence } = decideKeeper(site, { ...facts, ...own }, this.#evidence);
     this.#evidence = evidence;
+    this.#decidedMs = performance.now();
+    this.#pausedMs = 0;
     if (decision.state !== "acting" || simulationKey(decision) !== this.#unsafe?.key) this.#unsafe = undefined;
     return this.#unsafe?.alert ?? decision;
   }
@@ -219,9 +226,6 @@ export class Keeper {
     const { changesOwnCluster } = ACTIONS[first.action];
     if (changesOwnCluster) await this.#rescuer.finish();
     const survey = await this.#examiner.survey(site, ownWorkFolder(workFolder), !changesOwnCluster);
-    // However long the survey took, it is not a break in the evidence.
-    if (this.#evidence !== undefined && elapsedBetween(this.#evidence.last, survey.observation) > GAP_MS_MAX)
-      this.#evidence = { ...this.#evidence, last: survey.observation };
     const decision = await this.#confirm(site, survey, first);
     await this.#announce({ site, facts: survey, decision });
     if (decision.state !== "acting") return undefined;
@@ -229,6 +233,7 @@ export class Keeper {
     if (changesOwnCluster) this.#evidence = undefined;
     const { failures } = backoffOf(decision.key, this.#attempts(survey));
     const result = await executeAction({ site, decision, survey, state: this.#state, signal, onProgress });
+    this.#decidedMs = performance.now();
     if (result.outcome === "refused") this.#noteRefusal(decision);
     this.#reporter.result(decision, result);
     // If two actions fail in turn, every round has one that is due, and no decision would raise this alert.
@@ -245,7 +250,9 @@ export class Keeper {
     // The survey was only as thorough as the first action requires.
     if (decision.action !== first.action)
       return { state: "waiting", text: "the fault has changed; inspecting the hosts again" };
-    const options = { stopped: retiredAddresses(site, survey.observation), signal: this.#options.signal };
+    const variationsMax = ACTIONS[decision.action].replacesCluster === true ? REBUILD_VARIATIONS : undefined;
+    const stopped = retiredAddresses(site, survey.observation);
+    const options = { stopped, variationsMax, signal: this.#options.signal };
     const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, options)).blockers;
     if (blocker === undefined) return decision;
     const text = `the keeper will not run the repair "${decision.text}", because it is unsafe: ${withRemedy(blocker)}`;
@@ -262,13 +269,26 @@ export class Keeper {
   }
 
   async #announce({ site, facts, decision }: Examined): Promise<void> {
-    // Without a quorum, the keeper is usually waiting for a host to boot.
-    const isUrgent = decision.state === "acting" || (decision.state === "waiting" && this.#reporter.lacksQuorum);
-    this.#nextRoundMs = decision.dueMs ?? (isUrgent && facts.otherOperation === undefined ? 0 : Infinity);
+    this.#nextRoundMs = this.#isUrgent(decision, facts) ? 0 : (decision.dueMs ?? Infinity);
     const budget = { actionsToday: countActionsToday(facts.actions), actionsPerDay: limitsOf(site).actionsPerDay };
     await this.#options.onDecision?.(decision, budget);
     this.#reporter.decision(decision);
   }
+
+  /** Returns whether the next round may end an outage, as after the last host has booted, or confirm a danger. */
+  #isUrgent({ state }: KeeperDecision, { observation, otherOperation }: Facts): boolean {
+    if (otherOperation !== undefined) return false;
+    if (state === "acting" || awaitsHost(observation)) return true;
+    return state === "waiting" && (this.#reporter.lacksQuorum || this.#evidence?.seen.has(DANGER) === true);
+  }
+}
+
+/** Returns whether a database has no leader while a member's disk cannot be read. */
+function awaitsHost({ databases }: Observation): boolean {
+  return databases.some(
+    ({ members }) =>
+      members.some(({ disk }) => disk?.ok === false) && !members.some((seen) => serverRowOf(seen)?.leader === true),
+  );
 }
 
 /** On Kubernetes, a survey starts pods. The keeper has the permissions for that only if an allowed action needs pods too. */
