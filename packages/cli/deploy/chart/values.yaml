@@ -35,20 +35,19 @@ extraEnv: []
 # Skips the checks of the cluster's nodes, storage and admission webhooks, for example if the volumes are created later.
 skipPreflight: false
 
-# Automatic recovery settings, with the same keys as "keeper" in a site file. "may" lists the allowed actions. If it is empty,
-# the keeper only proposes repairs. The chart grants only the RBAC permissions that the allowed actions need. For example:
-#   may: [start, remove-ids, rejoin, hand-over, contain, rebuild, restore, remove-retired]
-#   evidenceSeconds: 60
+# Automatic recovery settings, with the same keys as "keeper" in a site file. "may" lists the allowed actions, and the chart grants
+# only the RBAC permissions that they need. Those of "heal" amount to root on every node. If "may" is not set, helm install allows
+# "heal", which is every repair that discards nothing, and helm upgrade keeps "heal" but never adds it. For example:
+#   may: []   # only propose repairs
 #   webhook: https://alerts.example/ovn
 #   alertmanager: http://10.0.0.9:9093
-keeper:
-  may: []
+keeper: {}
 
 # Unless hostPath.node or hostPath.anyNode is set, "backups" and "state" each use a PersistentVolumeClaim. Choose storage that works while the
 # pod network is down. An empty storageClass selects the default storage class.
 backups:
-  # Also backs up every change as it happens. The keeper's action "restore" needs this.
-  continuous: false
+  # Also backs up every change as it happens. The keeper restores only from this backup.
+  continuous: true
   # The continuous backup's disk use per database, such as 500M or 4G. Prefer retention.sizeGiB, which replaces it.
   continuousKeepSize: ""
   # The cron schedule for full backups.
@@ -81,9 +80,9 @@ state:
   storageClass: ""
 
 # Keeps a master with a wiped disk from creating empty databases, which kube-ovn-controller would refill before they can be restored.
-# Enabling it patches the Deployment ovn-central, which restarts the members one at a time.
-diskGuard:
-  enabled: false
+# Enabling it patches the Deployment ovn-central, which restarts the members one at a time. Unless you set "enabled" to true or
+# false, the guard is installed if the keeper can restore the databases. Helm's notes say why if it is not.
+diskGuard: {}
 
 # Makes "kubectl drain" of an ovn-central node wait until a database member can be stopped safely.
 gate:

@@ -1,7 +1,9 @@
 # Generated from ../chart.
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: ovnha, namespace: "kube-system" }
+metadata:
+  name: ovnha
+  namespace: "kube-system"
 ---
 # The keeper and the exporter report admission webhooks that would block a repair. Webhooks select namespaces by their labels.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -19,7 +19,6 @@ const OF_MANIFESTS = [
   "siteConfigMap=ovnha",
   "state.claim=false",
   "backups.atInstall=false",
-  "backups.continuous=true",
   "gate.enabled=true",
   "keeper.may={start,rejoin}",
 ];
@@ -63,7 +62,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     const values = [
       ...["keeper.may={rebuild}", "gate.enabled=true", "prometheus.serviceMonitor=true", "prometheus.labels.release=a"],
       ...["imagePullSecrets[0].name=mine", "backups.storageClass=one", "state.storageClass=two"],
-      ...["offsite=s3://ovn/site", "retention.days=7", "backups.continuous=true"],
+      ...["offsite=s3://ovn/site", "retention.days=7"],
     ];
     const objects = objectsOf(render(values, `--set-file=prometheus.rules=${RULES}`, "--namespace=ovn"));
     for (const each of objects) if (!each.apiVersion.startsWith("monitoring.")) checkSchema(each);
@@ -77,7 +76,6 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   test("hostPath needs no claim, and placement, resources and environment reach every pod", () => {
     const values = [
       "hostPath.node=worker1",
-      "backups.continuous=true",
       "gate.enabled=true",
       "nodeSelector.disk=ssd",
       "tolerations[0].key=mine",
@@ -88,13 +86,13 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     for (const each of objects) checkSchema(each);
     expect(JSON.stringify(objects)).not.toMatch(/persistentVolumeClaim/i);
     const pods = objects.flatMap(({ spec }) => (spec?.jobTemplate?.spec ?? spec)?.template?.spec ?? []);
-    expect(pods).toHaveLength(4);
+    expect(pods).toHaveLength(5);
     for (const pod of pods) {
       expect(pod.nodeSelector).toEqual({ disk: "ssd" });
       expect(pod.tolerations).toContainEqual({ key: "mine" });
       expect(JSON.stringify(pod.affinity)).toContain("worker1");
       for (const { name, secret } of pod.volumes) if (name === "tls") expect(secret.defaultMode).toBe(0o440);
-      for (const { name, env, resources } of [...pod.initContainers, ...pod.containers]) {
+      for (const { name, env, resources } of [...(pod.initContainers ?? []), ...pod.containers]) {
         const requests = name === "first-backup" ? { cpu: "10m", memory: "16Mi" } : { cpu: "100m", memory: "256Mi" };
         expect(resources).toEqual({ requests, limits: { memory: "4Gi" } });
         if (name !== "set-owner") expect(env).toContainEqual({ name: "A", value: "b" });
@@ -117,7 +115,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     const added = Object.keys(parse(text("chart/values.yaml"))).filter((key) => !released.includes(key));
     added.push("backups.continuous", "backups.continuousKeepSize");
     const rendered = render(["gate.enabled=true", ...added.map((key) => `${key}=null`)]);
-    expect(rendered).toBe(render(["gate.enabled=true"]));
+    expect(rendered).toBe(render(["gate.enabled=true", "backups.continuous=false"]));
     const claims = objectsOf(rendered).filter(({ kind }) => kind === "PersistentVolumeClaim");
     expect(claims.map(({ metadata }) => metadata.name)).toEqual(["ovn-backups", "ovnha-state"]);
   });
@@ -125,8 +123,8 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   test.each(["hostPath.node=worker1", "backups.existingClaim=mine"])(
     "with %s, the continuous backup is optional, and shares the keeper's volume",
     (storage) => {
-      expect(render([storage])).not.toMatch(/continuous/i);
-      const objects = objectsOf(render([storage, "backups.continuous=true", "backups.continuousKeepSize=4G"]));
+      expect(render([storage, "backups.continuous=false"])).not.toMatch(/continuous/i);
+      const objects = objectsOf(render([storage, "backups.continuousKeepSize=4G"]));
       const [keeper, exporter, backup] = objects.find(({ kind }) => kind === "Deployment").spec.template.spec
         .containers;
       expect(backup.args).toEqual(["backup", "take", "--follow", "--keep-size", "4G"]);
@@ -138,10 +136,10 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   );
 
   test("only the containers that use the bucket get its keys, and they start without the Secret", () => {
-    expect(render(["backups.continuous=true"])).not.toMatch(/offsite|AWS_|not-uploaded/);
-    const objects = objectsOf(render(["offsite=s3://ovn/site", "retention.days=7", "backups.continuous=true"]));
+    expect(render([])).not.toMatch(/offsite|AWS_|not-uploaded/);
+    const objects = objectsOf(render(["offsite=s3://ovn/site", "retention.days=7"]));
     const pods = objects.flatMap(({ spec }) => (spec?.jobTemplate?.spec ?? spec)?.template?.spec ?? []);
-    const containers = pods.flatMap((pod) => [...pod.initContainers, ...pod.containers]);
+    const containers = pods.flatMap((pod) => [...(pod.initContainers ?? []), ...pod.containers]);
     const withKeys = containers.filter((container) => JSON.stringify(container).includes("AWS_SECRET_ACCESS_KEY"));
     expect(new Set(withKeys.map(({ name }) => name))).toEqual(
       new Set(["keeper", "continuous-backup", "take", "rotate"]),
@@ -182,7 +180,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   });
 
   test("a backup that is written but doubted is not repeated, and Helm prints the reason", () => {
-    const objects = objectsOf(render(["offsite=s3://ovn"]));
+    const objects = objectsOf(render(["offsite=s3://ovn", "diskGuard.enabled=false"]));
     const [first, nightly] = ["Job", "CronJob"].map((name) => objects.find(({ kind }) => kind === name));
     const onExitCodes = { containerName: "take", operator: "In", values: [1] };
     for (const { spec } of [first, nightly.spec.jobTemplate])
@@ -250,6 +248,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     [["contain"], true, true],
     [["rebuild"], true, true],
     [["restore"], true, true],
+    [["heal"], true, true],
   ])("a keeper that may %j: creates pods %s; stops the controllers %s", (may, creates, recovers) => {
     const all = JSON.stringify(objectsOf(render([`keeper.may={${may}}`])));
     expect(all.includes('"verbs":["create","delete"')).toBe(creates);

@@ -16,9 +16,14 @@ The published image has kubectl {{ $shipped }}, which does not support Kubernete
 {{- end }}
 {{- end }}
 
+{{- /* Not empty if the keeper may restore the continuous backup. */}}
+{{- define "ovnha.restores" -}}
+{{ if or (has "heal" .Values.keeper.may) (has "restore" .Values.keeper.may) }}true{{ end }}
+{{- end }}
+
 {{- /* Not empty if the keeper carries out steps of "ovnha recover" that stop the controllers. */}}
 {{- define "ovnha.recovers" -}}
-{{ if or (has "contain" .Values.keeper.may) (has "rebuild" .Values.keeper.may) (has "restore" .Values.keeper.may) }}true{{ end }}
+{{ if or (has "contain" .Values.keeper.may) (has "rebuild" .Values.keeper.may) (include "ovnha.restores" .) }}true{{ end }}
 {{- end }}
 
 {{- /* Not empty if the keeper stops pods or reaches files. */}}

@@ -1,3 +1,4 @@
+{{- include "ovnha.applyDefaults" . -}}
 {{- if not .Values.siteConfigMap }}
 # The addresses of receivers often contain a password.
 apiVersion: v1

@@ -1,3 +1,4 @@
+{{- include "ovnha.applyDefaults" . -}}
 {{- if include "ovnha.repairs" . }}
 # The keeper restarts a member by deleting its pod, keeps one off with a pod of its own, and reaches the files through a Job.
 # Whoever can create such a Job can become root on any node; see SECURITY.md.

@@ -1,6 +1,13 @@
+{{- include "ovnha.applyDefaults" . -}}
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }} }
+metadata:
+  name: ovnha
+  namespace: {{ quote .Release.Namespace }}
+  {{- if has "heal" .Values.keeper.may }}
+  # An upgrade without keeper.may reads this.
+  annotations: { ovnha.io/heal: allowed }
+  {{- end }}
 ---
 # What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.
 apiVersion: rbac.authorization.k8s.io/v1

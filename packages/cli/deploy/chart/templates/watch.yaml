@@ -1,3 +1,4 @@
+{{- include "ovnha.applyDefaults" . -}}
 # The exporter and the keeper. They share a directory, so that the exporter can report the keeper's decisions.
 apiVersion: apps/v1
 kind: Deployment
