@@ -125,9 +125,9 @@ describe.each([
     expect(await run(...args)).toMatchObject({ code: refusalCode, out: expect.stringContaining("REFUSED WIPED") });
   });
 
-  test("protect updates all of them, and the program", () => {
-    const { warnings, steps } = planInstall(factsOf(units, profile));
-    expect(warnings).toEqual([]);
+  test("protect updates all of them, and the program, and allows no repair", () => {
+    const { warnings, steps, may = [] } = planInstall(factsOf(units, profile));
+    expect([may, warnings]).toEqual([[], [expect.stringContaining("add heal to keeper.may")]]);
     const paths = [PROGRAM, ...files.map((name) => `${UNIT_FOLDER}/${name}`)];
     const writes = steps
       .flatMap(({ commands }) => commands)

@@ -37,10 +37,9 @@ type Flags = SiteFlags &
 
 const HELP = `
 Run this as root on a systemd host, and again after you upgrade ovnha or add a
-member. That host gets the keeper (automatic recovery), nightly backups and the
-exporter. Debian, RPM and Kolla members get the disk guard, which blocks a start
-on an empty disk. No server is restarted. The npm package skips a host without
-Node.js 26.15 or newer (exit code 3). Off-site keys: /etc/ovnha/offsite.env.
+member. That host gets the keeper (automatic recovery), backups and exporter,
+and the members get the disk guard. No server is restarted. Unless the site file
+sets keeper.may, the first run allows every repair that discards nothing.
 --check also works on Kubernetes and from other machines. It exits with 0 if
 everything that was set up works, 1 if not, and 3 if it could not tell.`;
 
@@ -48,12 +47,13 @@ everything that was set up works, 1 if not, and 3 if it could not tell.`;
 const STANDBY_HINT =
   "If a keeper on another host still protects this site, run `ovnha protect --undo --keep-guards` instead.\n\n";
 
-const EXIT_OF_CHECK = { protected: EXIT.good, unprotected: EXIT.warning, unknown: EXIT.unknown };
+const EXIT_OF_CHECK = { protected: EXIT.good, partial: EXIT.good, unprotected: EXIT.warning, unknown: EXIT.unknown };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addConfirmOptions(command.option("--site <file>", "the site file, which describes the cluster"));
   addRiskOption(command, "in-ram: allow backups or keeper state in RAM", ["in-ram"])
-    .option("--continuous", "also install the continuous backup (kept by later runs)")
+    .option("--continuous", "add the continuous backup to an installation without it")
+    .option("--no-continuous", "add neither the continuous backup nor the disk guards")
     .option("--undo", "remove what this command installed, but keep the backups")
     .option("--keep-guards", "with --undo: remove only this host's services")
     .option("--check", "check that the protection works, and change nothing")
@@ -64,7 +64,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function check(flags: Flags, terminal: Terminal): Promise<number> {
-  if (flags.undo || flags.keepGuards || flags.continuous || flags.accept?.length)
+  if (flags.undo || flags.keepGuards || flags.continuous !== undefined || flags.accept?.length)
     throw new UsageError("--check changes nothing. Omit --undo, --keep-guards, --continuous and --accept");
   const site = await resolveSite(flags, terminal);
   const found = await checkProtection(site, {
@@ -82,7 +82,7 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   if (keepGuards === true && flags.undo !== true) throw new UsageError("--keep-guards needs --undo");
   if (flags.ssh !== undefined)
     throw new UsageError("--ssh needs --check. To install or remove the services, run this command on their host");
-  if (flags.undo === true && continuous === true)
+  if (flags.undo === true && continuous !== undefined)
     throw new UsageError(
       "--undo removes all ovnha units, not only the continuous backup. To remove them all, omit --continuous",
     );
@@ -132,15 +132,24 @@ function printResult(terminal: Terminal, flags: Flags, plan: ProtectionPlan, lef
   printUnprotected(terminal, left);
   if (left.some(({ command }) => command !== "")) return;
   const undo = flags.keepGuards === true ? " --undo --keep-guards" : " --undo";
-  const option = isUndo ? undo : flags.continuous === true ? " --continuous" : "";
+  const continuous = flags.continuous ? " --continuous" : " --no-continuous";
+  const option = isUndo ? undo : flags.continuous === undefined ? "" : continuous;
   if (plan.isPartial) print(terminal, `Fix the warnings above, then run: ovnha protect${option}${site}\n`);
   else if (!isUndo) print(terminal, `To check the protection, run: ovnha protect --check${site}\n`);
 }
 
-function planText({ blockers, warnings, steps, isPartial }: ProtectionPlan): string {
+function planText({ blockers, warnings, steps, isPartial, may }: ProtectionPlan): string {
   if (blockers.length > 0) return `Refused. Nothing was changed.\n${blockers.map((text) => `  ${text}\n`).join("")}`;
   const lines = steps.map(({ at, title }, index) => `${String(index + 1).padStart(3)}. ${at}: ${title}\n`);
   const notes = warnings.map((text) => `warning: ${text}\n`).join("");
-  if (steps.length > 0) return `${notes}Plan:\n${lines.join("")}\n`;
+  if (steps.length > 0)
+    return `${notes}Plan:\n${lines.join("")}\n${may === undefined ? "" : `${permissionText(may)}\n\n`}`;
   return isPartial ? notes : `${notes}Nothing to do.\n`;
+}
+
+function permissionText(may: readonly string[]): string {
+  if (may.length === 0) return "The keeper will only propose repairs, because keeper.may allows none.";
+  const allowed = `The keeper will be allowed these actions without asking: ${may.join(", ")}.`;
+  if (!may.includes("heal")) return allowed;
+  return `${allowed} "heal" is every repair that discards nothing: it starts stopped servers, rejoins wiped members, and rebuilds or restores a lost cluster. To allow none, set keeper.may to [] in the site file.`;
 }

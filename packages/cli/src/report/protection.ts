@@ -35,8 +35,19 @@ export function checkText(check: ProtectionCheck): string {
     problemsText(parts),
     absent.some(({ name }) => name === "keeper") && install !== undefined
       ? `To set up protection, run \`${install}\`.\n`
-      : "",
+      : completionText(check),
   ].join("");
+}
+
+/** Says how to complete a protection that lacks the permission to restore, the continuous backup or the disk guards. */
+function completionText({ state, parts, repair }: ProtectionCheck): string {
+  const isAbsent = ({ name, state }: ProtectionPart): boolean =>
+    state === "not-set-up" && (name === "continuous-backup" || name === "disk-guards");
+  if (state !== "partial") return "";
+  if (!parts.some(isAbsent) && !repair.reasons.some((reason) => reason.includes("keeper.may"))) return "";
+  return parts.some(({ name }) => name === "gate")
+    ? "For a site that heals itself, add heal to the chart's keeper.may, and set backups.continuous and diskGuard.enabled to true.\n"
+    : "For a site that heals itself, add heal to keeper.may in the keeper's site file, and run `ovnha protect` on its host.\n";
 }
 
 /** Lists the parts that do not work or could not be checked. Parts with a common cause share a line. */
@@ -61,14 +72,15 @@ function labelsOf(parts: readonly ProtectionPart[]): string {
 }
 
 function headline({ state, parts, backups, repair, warnings = [] }: ProtectionCheck): string {
-  if (state === "protected" && warnings.some(({ code }) => code === "alerts-undelivered"))
-    return "Protected, but the keeper's alerts are not being delivered";
-  if (state === "protected" && warnings.some(({ code }) => code === "backups-on-member"))
-    return "Protected: everything works, but the only backups are on a member";
-  if (state === "protected") return "Protected: everything that was set up is working";
+  const hasWarning = (wanted: string): boolean => warnings.some(({ code }) => code === wanted);
+  if (state === "protected" && hasWarning("backups-on-member"))
+    return "Protected: a wipe would heal, but the only backups are on a member";
+  if (state === "protected") return "Protected: the site would heal a wipe of all members by itself";
+  if (state === "partial") return "Backed up only: everything works, but a wipe may need manual recovery";
   if (state === "unknown") return "Unknown: some of the protection could not be checked";
   if (backups === "none") return "NOT PROTECTED: found no backup of the running databases";
   if (parts.some((part) => part.state === "failing")) return "NOT PROTECTED: something that was set up is not working";
+  if (hasWarning("alerts-undelivered")) return "NOT PROTECTED: the keeper's alerts are not being delivered";
   if (
     repair.blockedForMs !== undefined &&
     parts.every((part) => part.state === "working" || part.state === "not-set-up")
@@ -92,12 +104,9 @@ function lossText({ backups, parts }: ProtectionCheck): string {
   return `${loss}\n  That requires the backups on ${backups.host}, a member, to survive. ${otherwise}.`;
 }
 
-function repairText({ repair: { wouldRestore, isUnguarded, reasons, blockedForMs }, parts }: ProtectionCheck): string {
-  if (wouldRestore === true && isUnguarded === true) {
-    const hasChart = parts.some(({ name }) => name === "gate");
-    const remedy = hasChart ? "Set the chart's diskGuard.enabled to true" : "Install the disk guards";
-    return `The keeper would restore the site by itself, unless a controller refills an empty cluster first. ${remedy} to prevent that.`;
-  }
+function repairText({ repair: { wouldRestore, isUnguarded, reasons, blockedForMs } }: ProtectionCheck): string {
+  if (wouldRestore === true && isUnguarded === true)
+    return "The keeper would restore the site by itself, unless a controller refills an empty cluster first.";
   if (wouldRestore === true) return "The keeper would restore the site by itself.";
   const outlook = `The keeper ${wouldRestore === false ? "would" : "might"} not restore the site: ${reasons.join("; ")}.`;
   if (blockedForMs === undefined) return outlook;

@@ -18,8 +18,15 @@ test("the headline says if the only backups are on a member", () => {
 });
 
 test("the headline says if alerts are not delivered", () => {
-  const text = checkText({ ...PROTECTED, warnings: [{ code: "alerts-undelivered", text: "Check the URL." }] });
-  expect(text).toMatch(/^Protected, but .*alerts are not being delivered\.\n/);
+  const text = checkText({ ...PROTECTED, state: "unprotected", warnings: [{ code: "alerts-undelivered", text: "" }] });
+  expect(text).toMatch(/^NOT PROTECTED: .*alerts are not being delivered\.\n/);
+});
+
+test("a site that would not heal is not called protected, and is told why", () => {
+  const repair = { wouldRestore: false, reasons: ["keeper.may lacks heal"], isBlocked: false };
+  const text = checkText({ ...PROTECTED, state: "partial", repair });
+  expect(text).not.toMatch(/protected/i);
+  expect(text).toContain("would not restore the site: keeper.may lacks heal.");
 });
 
 test("the history is none only if no backup is left", () => {

@@ -9,7 +9,13 @@ const PRELUDE =
 /** Part of the stored format: with the hash of the other lines, this first line shows that a file is as `protect` wrote it. */
 const MARK = "# Written by ovnha protect. Put changes into a drop-in; an edited file is no longer updated or removed.";
 
-/** Argument: the identity file. It changes nothing, and prints lines that begin with a word. */
+/** The exit status of a guard's unit whose check has crashed or timed out. */
+const GUARD_CRASHED = "75";
+
+/**
+ * Arguments: the identity file, and "hash" to hash the program, which takes seconds on a busy host. It changes nothing, and prints
+ * lines that begin with a word.
+ */
 export const SURVEY_SCRIPT: string = `${PRELUDE}
 tag() { sed "s|^|$1 |"; }
 exec 2>/dev/null
@@ -17,7 +23,8 @@ echo "user $(id -u)"
 [ -d /run/systemd/system ] || exit 0
 echo machine $(uname -n; cat /etc/machine-id /proc/sys/kernel/random/boot_id)
 node --version | tag node
-sha256sum < ${PROGRAM} | cut -c-64 | tag program
+[ ! -f ${PROGRAM} ] || echo installed yes
+[ "$2" != hash ] || sha256sum < ${PROGRAM} | cut -c-64 | tag program
 [ "$(head -c 4 ${PROGRAM} | tail -c 3)" != ELF ] || echo binary yes
 uname -m | tag architecture
 getconf GNU_LIBC_VERSION
@@ -29,6 +36,7 @@ date -r ${KEY_FILE} +%s | tag keys
 tag identity < "$1"
 systemctl list-units --state=active --plain --no-legend 'ovn*' 'kolla-ovn*' | cut -d' ' -f1 | tag active
 systemctl list-units --state=failed --plain --no-legend 'ovnha-*' | cut -d' ' -f1 | tag failed
+systemctl show --value -p ExecMainStatus ovnha-check-dirs ovnha-check-dirs@nb ovnha-check-dirs@sb | tag guard-status
 systemctl show --value -p Environment -p ExecStart ovnha-keep ovnha-backup ovnha-continuous-backup ovnha-metrics |
   grep -oE '(OVNHA_SITE=|XDG_STATE_HOME=|--(site|listen)[ =])[^ ]+' | tag setting
 grep -rlF --exclude='.ovnha-*' ${PROGRAM} ${UNIT_FOLDER} | tag runs
@@ -49,7 +57,8 @@ export type HostState = {
   readonly machine: string | undefined;
   /** Such as `v26.15.0`. */
   readonly node: string | undefined;
-  /** The SHA-256 of the installed program. */
+  readonly hasProgram: boolean;
+  /** The SHA-256 of the installed program, if the survey has asked for it. */
   readonly program: string | undefined;
   /** The installed program is the single executable. */
   readonly hasBinary: boolean;
@@ -60,6 +69,8 @@ export type HostState = {
   readonly identity: string;
   readonly active: readonly string[];
   readonly failed: readonly string[];
+  /** In its last run, a disk guard could not finish its check, and has only looked for a wiped disk. */
+  readonly hasGuardCrashed: boolean;
   /** The options and variables that name the services' site file, state directory and port, including those of drop-ins. */
   readonly settings: string;
   readonly enabled: readonly string[];
@@ -82,6 +93,7 @@ export function readHostState(output: string): HostState {
     isRoot: lines("user")[0] === "0",
     machine: lines("machine")[0],
     node: lines("node")[0],
+    hasProgram: lines("installed").length > 0,
     program: lines("program")[0],
     hasBinary: lines("binary").length > 0,
     system: {
@@ -95,6 +107,7 @@ export function readHostState(output: string): HostState {
     identity: lines("identity").join("\n"),
     active: lines("active"),
     failed: lines("failed"),
+    hasGuardCrashed: lines("guard-status").includes(GUARD_CRASHED),
     settings: lines("setting").join(" "),
     enabled: lines("enabled"),
     own: Object.fromEntries(names.map((name) => [name, `${lines(`text:${name}`).join("\n")}\n`])),
@@ -211,6 +224,16 @@ for database; do
     sleep 1; seconds=$((seconds + 1))
   done
 done`;
+
+const NEEDS_UTF8 = `grep -qI . "$1" || { echo "Cannot edit $1. Save it as UTF-8." >&2; exit 1; }`;
+
+/** Arguments: the site file, and the text to append. */
+export const APPEND_TO_SITE: string = `${NEEDS_UTF8}
+printf %s "$2" >> "$1"; sync "$1"`;
+
+/** Arguments: the site file, and a sed script. */
+export const EDIT_SITE: string = `${NEEDS_UTF8}
+sed --in-place --follow-symlinks "$2" "$1"; sync "$1"`;
 
 /** Argument: the continuous backup's stop marker. A missing or full backup disk must not block an undo. */
 export const MARK_STOPPED = 'touch "$1" || :';

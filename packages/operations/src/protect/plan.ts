@@ -3,7 +3,7 @@ import { IDENTITY_PATH } from "@ovnha/backup/internal";
 import { type Binary, binaryObstacle } from "./binary.ts";
 import type { Observation, Verdict } from "@ovnha/cluster/core";
 import { baseName, DATABASE_OF, serverRowOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
-import { localTlsError, parseSite } from "@ovnha/cluster/internal";
+import { localTlsError } from "@ovnha/cluster/internal";
 import { stopMarkerIn, streamDirectoryIn } from "../examine/continuous-backup.ts";
 import {
   AWAIT_STREAMS,
@@ -34,7 +34,10 @@ import {
 } from "./units.ts";
 import { type ProtectionFiles, siteLine, type UnitSet, unitText } from "./units.ts";
 import { type Offsite, offsiteComment, offsiteLines } from "./offsite.ts";
+import { lacksVerdict } from "./guard-verdicts.ts";
 import { type InstallStep, withRollback } from "./rollback.ts";
+import { type Scope, scopeOf } from "./scope.ts";
+import { allowHealing, nameBackups } from "./site-edits.ts";
 import type { Command, ProtectionPlan } from "./types.ts";
 
 type PlanPart = Partial<Omit<ProtectionPlan, "steps">> & { readonly steps?: readonly InstallStep[] };
@@ -65,8 +68,6 @@ export type InstallFacts = ProtectionFacts & {
   readonly offsite?: Offsite | undefined;
 };
 
-/** Part of the stored format: the undo finds this exact line in site files that earlier releases have edited. */
-export const BACKUPS_LINE: string = `backups: ${BACKUPS} # added by ovnha protect`;
 /** systemd gives spaces, quotes, `%` and `$` a meaning. */
 const PLAIN_PATH = /^\/[\w@+:,./-]+$/;
 const USING_BUCKET: readonly UnitSet[] = [KEEPER, BACKUP, CONTINUOUS_BACKUP];
@@ -86,7 +87,11 @@ export function planInstall(facts: InstallFacts): ProtectionPlan {
   const { site, hosts } = facts;
   // One host is finished before the next is touched, so a faulty update stops at the first. The keeper comes last.
   const hereLast = hosts.toSorted((first, second) => Number(first.isHere) - Number(second.isHere));
-  const plan = joinPlans(hereLast.map((host) => planHost(facts, host)));
+  const here = hosts.find((host) => host.isHere && canRun(facts, host));
+  const scope = scopeOf({ ...facts, here });
+  // The permission comes first, because a run that finds units of an interrupted one takes them for an earlier installation.
+  const permission = here !== undefined && scope.addsHealing ? allowHealing(site, here.name) : {};
+  const plan = joinPlans([permission, ...hereLast.map((host) => planHost(facts, scope, host))]);
   const files = site.members.flatMap(({ serves, databases }) => serves.map((key) => databases[key].file));
   const odd = [...new Set([site.path, site.backups, site.identity, ...files])]
     .filter((path) => path !== undefined && !PLAIN_PATH.test(path))
@@ -95,7 +100,13 @@ export function planInstall(facts: InstallFacts): ProtectionPlan {
         `Cannot use ${JSON.stringify(path)} in a systemd unit. Use an absolute path without spaces or special characters.`,
     );
   const blockers = [...odd, ...(plan.steps.length === 0 ? [] : findDoubts(facts))];
-  return joinPlans([{ blockers }, plan]);
+  // Without steps, nothing is decided, and the list of what is unprotected says the same.
+  const warnings = plan.steps.length === 0 ? [] : scope.warnings;
+  return { ...joinPlans([{ blockers }, plan, { warnings }]), ...(here !== undefined && { may: scope.may }) };
+}
+
+function canRun({ shipped }: InstallFacts, host: ProtectedHost): boolean {
+  return shipped.binary !== undefined || hasNode(host);
 }
 
 /** Returns the ids of the servers that answer. */
@@ -125,27 +136,27 @@ function findDoubts({ verdict, observation }: InstallFacts): string[] {
   });
 }
 
-function planHost(facts: InstallFacts, host: ProtectedHost): PlanPart {
-  const guard = host.member === undefined ? {} : arm(facts, host, host.member);
-  const work = joinPlans([guard, host.isHere ? startServices(facts, host) : {}]);
+function planHost(facts: InstallFacts, scope: Scope, host: ProtectedHost): PlanPart {
+  const guard = host.member !== undefined && scope.hasGuards ? arm(facts, host, host.member) : {};
+  const work = joinPlans([guard, host.isHere ? startServices(facts, scope, host) : {}]);
   if (work.steps.length + host.usingProgram.length === 0) return work;
   const { binary, sha256 } = facts.shipped;
-  if (binary === undefined && !hasNode(host))
-    return { warnings: [...work.warnings, missingNodeText(host)], isPartial: true };
+  if (!canRun(facts, host)) return { warnings: [...work.warnings, missingNodeText(host, scope)], isPartial: true };
   const obstacle = host.program === sha256 ? undefined : binary && binaryObstacle(binary, host.system);
   if (obstacle !== undefined) return { blockers: [`${host.name}: ${obstacle}`] };
   return { ...work, steps: withRollback([...putProgram(facts, host), ...work.steps]) };
 }
 
-function missingNodeText({ name, node, member, isHere }: ProtectedHost): string {
+function missingNodeText({ name, node, member, isHere }: ProtectedHost, { hasGuards }: Scope): string {
   const found = node === undefined ? "no Node.js" : `Node.js ${node}`;
   const skipped = [
-    ...(member === undefined ? [] : ["the disk guard"]),
+    ...(member !== undefined && hasGuards ? ["the disk guard"] : []),
     ...(isHere ? ["the keeper", "backups", "restore tests", "the exporter"] : []),
   ];
   const remedy =
     "Install Node.js 26.15 or newer, which needs libatomic, in /usr/bin or /usr/local/bin, and run `ovnha protect` again. The single executable of ovnha needs no Node.js.";
-  return `${name}: found ${found} in systemd's PATH. Skipped on this host: ${skipped.join(", ")}. ${remedy}`;
+  const guards = hasGuards ? "" : " Without a restore, no member gets a disk guard either.";
+  return `${name}: found ${found} in systemd's PATH. Skipped on this host: ${skipped.join(", ")}.${guards} ${remedy}`;
 }
 
 function putProgram({ shipped, versions }: InstallFacts, host: ProtectedHost): InstallStep[] {
@@ -233,11 +244,12 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Plan
     const seen = members.find((each) => each.member === member.name);
     return (seen && serverRowOf(seen)?.sid) ?? member.databases[key].file;
   });
+  const hasRun = !host.hasGuardCrashed && !lacksVerdict(host.name, facts.observation);
   return install(facts, host, {
     ...guard,
     isGuard: true,
     title: "Enable the disk guard, so that no server starts on an empty disk",
-    isWorking: ids.every((id) => host.identity.includes(id)),
+    isWorking: hasRun && ids.every((id) => host.identity.includes(id)),
     proof: [
       script(RUN_UNITS, ...guard.units),
       script(CHECK_GUARD_RAN, ...guard.units),
@@ -248,7 +260,7 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Plan
   });
 }
 
-function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
+function startServices(facts: InstallFacts, scope: Scope, host: ProtectedHost): PlanPart {
   const { site, decisionFile, offsite, lacksBackupDirectory = false } = facts;
   const folder = site.backups ?? BACKUPS;
   const keyLines = offsite === undefined ? "" : offsiteLines(offsite);
@@ -286,12 +298,12 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
   const backupTitle = `Back up to ${targets} ${backsUpNow ? "now and " : ""}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;
   return joinPlans([
     { warnings: hasTimer && lacksBackupDirectory ? [missing] : [] },
-    site.backups === undefined ? nameBackups(site, host) : {},
+    site.backups === undefined ? nameBackups(site, host.name) : {},
     start(KEEPER, `Start the keeper (automatic recovery) with ${site.path}`, keeperDecides, [
       ["rm", "-f", decisionFile],
     ]),
     start(BACKUP, backupTitle, backsUpNow ? firstBackup : []),
-    startContinuousBackup(facts, host, changesFor(CONTINUOUS_BACKUP)),
+    scope.hasContinuousBackup ? startContinuousBackup(facts, host, changesFor(CONTINUOUS_BACKUP)) : {},
     start(REHEARSAL, "Schedule a weekly restore test on a temporary server", []),
     start(EXPORTER, "Serve metrics on port 9476 (all addresses, no authentication)", [
       script(AWAIT_UNIT, ...EXPORTER.units),
@@ -299,21 +311,10 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
   ]);
 }
 
-/** Installs the continuous backup on request, and updates one that an earlier run has installed. */
 function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes: Installation["changes"]): PlanPart {
   const { site, observation } = facts;
   const { files, units } = CONTINUOUS_BACKUP;
   const isInstalled = files.every((name) => name in host.own);
-  if (facts.continuous !== true && !isInstalled) return {};
-  const standalone = observation.databases.find(({ members }) =>
-    members.some((seen) => serverRowOf(seen)?.model === "standalone"),
-  );
-  if (standalone !== undefined) {
-    const text = `A continuous backup needs clustered databases, but ${standalone.database} is standalone.`;
-    return facts.continuous === true
-      ? { blockers: [`${text} Omit --continuous.`] }
-      : { warnings: [`${text} The continuous backup is skipped.`] };
-  }
   const backups = site.backups ?? BACKUPS;
   const directory = streamDirectoryIn(backups);
   const databases = observation.databases.map(({ database }) => database);
@@ -336,16 +337,4 @@ function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes
     ],
     cleanUp: isInstalled ? [stop] : [stop, script(MARK_STOPPED, stopMarkerIn(backups))],
   });
-}
-
-/** `doctor`, `recover` and the keeper find the backups only through the site file. */
-function nameBackups({ text = "", path }: InstallFacts["site"], host: ProtectedHost): PlanPart {
-  const line = `${text.endsWith("\n") ? "" : "\n"}${BACKUPS_LINE}\n`;
-  try {
-    parseSite(text + line, path);
-  } catch {
-    return { blockers: [`${path} has no backup directory. Add the key "backups" with a path such as ${BACKUPS}.`] };
-  }
-  const commands = [["mkdir", "-p", "-m", "750", BACKUPS], script('printf %s "$2" >> "$1"; sync "$1"', path, line)];
-  return { steps: [{ at: host.name, title: `Add "backups: ${BACKUPS}" to ${path}`, commands }] };
 }

@@ -1,4 +1,5 @@
 /** A plan of `protect`, or of its undo. */
+import type { KeeperRight } from "@ovnha/cluster/internal/core";
 
 export type Command = readonly string[];
 
@@ -24,6 +25,8 @@ export type ProtectionPlan = {
   readonly serverIds?: readonly string[] | undefined;
   /** The plan leaves out hosts, and names them in the warnings: they lack a recent Node.js, or do not answer an undo. */
   readonly isPartial?: boolean | undefined;
+  /** The keeper's allowed actions once the plan is carried out. Undefined if the plan is an undo, or cannot install a keeper. */
+  readonly may?: readonly KeeperRight[] | undefined;
   /** None if nothing is left to do. */
   readonly steps: readonly ProtectionStep[];
 };

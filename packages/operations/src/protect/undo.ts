@@ -3,8 +3,9 @@ import { IDENTITY_PATH } from "@ovnha/backup/internal";
 import { baseName, DATABASE_KEYS } from "@ovnha/cluster/internal/core";
 import { stopMarkerIn } from "../examine/continuous-backup.ts";
 import { MARK_STOPPED, REMOVE, removeUnits, script } from "./host-scripts.ts";
-import { BACKUPS_LINE, joinPlans, type ProtectedHost, type ProtectionFacts } from "./plan.ts";
-import type { ProtectionPlan } from "./types.ts";
+import { joinPlans, type ProtectedHost, type ProtectionFacts } from "./plan.ts";
+import { revokeHealing, unnameBackups } from "./site-edits.ts";
+import type { ProtectionPlan, ProtectionStep } from "./types.ts";
 import {
   BACKUP,
   BACKUPS,
@@ -56,7 +57,7 @@ function undoOn(
     .flatMap(foreignOf)
     .map((path) => `${at}: ${path} was created or edited manually, and will not be removed.`);
 
-  const steps = removed.map((set) => {
+  const steps = removed.map((set): ProtectionStep => {
     const files = set.files.filter((name) => name in host.own);
     const isGuard = GUARDS.includes(set);
     const units = isGuard ? set.units : files;
@@ -76,14 +77,8 @@ function undoOn(
     return { at, title, commands };
   });
   const keepsBackingUp = [BACKUP, CONTINUOUS_BACKUP].some((set) => foreignOf(set).length > 0);
-  if (host.isHere && !keepsBackingUp && site.text?.split("\n").includes(BACKUPS_LINE)) {
-    const commands = [["sed", "--in-place", "--follow-symlinks", `\\|^${BACKUPS_LINE}$|d`, site.path]];
-    steps.push({
-      at,
-      title: `Remove "backups" from ${site.path} (existing backups are kept in ${site.backups})`,
-      commands,
-    });
-  }
+  if (host.isHere && !keepsBackingUp) steps.push(...unnameBackups(site, at));
+  if (host.isHere && foreignOf(KEEPER).length === 0) steps.push(...revokeHealing(site, at));
   if (host.program !== undefined && isNeededBy(host.usingProgram))
     warnings.push(`${at}: ${PROGRAM} will not be removed, because other systemd units use it.`);
   else if (host.program !== undefined)

@@ -111,6 +111,11 @@ export function unitText(shipped: string, sha256: string, changes: Readonly<Reco
   return startThroughEnv(text);
 }
 
+/** Returns the hash of the program for which {@link unitText} has written a unit. */
+export function programHashIn(text: string | undefined): string | undefined {
+  return /^# For \S+ with the SHA-256 (\w+)\.$/m.exec(text ?? "")?.[1];
+}
+
 /**
  * SELinux takes a service out of systemd's own domain only if its first program has the label of a `bin` directory. In that
  * domain, Node.js could neither compile code nor run ssh. The journal would name the service "env" without the identifier.

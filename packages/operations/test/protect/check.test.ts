@@ -9,6 +9,7 @@ import {
   failing,
   type Installation,
   type ServiceFiles,
+  unknown,
   working,
 } from "../../src/protect/check/facts.ts";
 
@@ -32,7 +33,7 @@ const DISK = { type: "ext4", sizeBytes: 1e9, isRoot: false };
 const nowMs = 1e12;
 const ago = (seconds: number): number => nowMs - seconds * 1_000;
 
-function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<typeof evaluateProtection> {
+function evaluate({ may = "heal", ...change }: Change): ReturnType<typeof evaluateProtection> {
   const text = `members: [{ name: m1, address: 192.0.2.1 }]\nbackups: /b\noffsite: s3://ovn/a\nkeeper: { may: [${may}] }`;
   const common = {
     database,
@@ -83,7 +84,8 @@ function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<t
     ...change.installation,
   };
   const clusters = [{ database, clusterId: "a" }];
-  return evaluateProtection({ installations: [installation], others: {}, clusters, actions: [], ...change.facts });
+  const others = { "disk-guards": working() };
+  return evaluateProtection({ installations: [installation], others, clusters, actions: [], ...change.facts });
 }
 
 const FOREIGN = { clusterId: "b", globalRow: "other" };
@@ -113,7 +115,17 @@ test("a manual backup alone is no protection", () => {
 
 test.each<[string, Change, string, string, boolean | undefined]>([
   ["no change", {}, "protected", "", true],
-  ["a keeper that only proposes", { may: "" }, "protected", "", false],
+  ["a keeper that only proposes", { may: "" }, "partial", "", false],
+  ["no disk guard", { facts: { others: {} } }, "partial", "", false],
+  ["no disk guard, but containment", { may: "heal, contain", facts: { others: {} } }, "partial", "", true],
+  [
+    "an unverified disk guard",
+    { facts: { others: { "disk-guards": unknown("") } } },
+    "unknown",
+    "disk-guards",
+    undefined,
+  ],
+  ["a broken disk guard", { facts: { others: { "disk-guards": failing("") } } }, "unprotected", "disk-guards", false],
   ["a backup from before a rebuild", { periodic: { clusterId: "b" } }, "protected", "", true],
   ["another site's backup", { periodic: FOREIGN }, "unprotected", "backups", true],
   ["a damaged backup", { periodic: { trust: "damaged" } }, "unprotected", "backups", true],
@@ -201,12 +213,16 @@ function failedDelivery(receiver: "webhook" | "alertmanager"): Partial<LastDecis
 }
 
 const LOCAL_SITE = parseSite(
-  "members: [{ name: m1, address: 192.0.2.1 }]\nbackups: /b\nkeeper: { webhook: 'https://hooks.invalid' }",
+  "members: [{ name: m1, address: 192.0.2.1 }]\nbackups: /b\nkeeper: { may: [heal], webhook: 'https://hooks.invalid' }",
   "site.yaml",
 );
 
+test("undelivered alerts fail the check", () => {
+  const { state, warnings } = evaluate({ files: { site: LOCAL_SITE }, decision: failedDelivery("webhook") });
+  expect([state, warnings?.map(({ code }) => code)]).toEqual(["unprotected", ["alerts-undelivered"]]);
+});
+
 test.each<[string[], Change]>([
-  [["alerts-undelivered"], { files: { site: LOCAL_SITE }, decision: failedDelivery("webhook") }],
   [[], { files: { site: LOCAL_SITE }, decision: failedDelivery("alertmanager") }],
   [[], { files: { site: LOCAL_SITE } }],
   [["backups-on-member"], { files: { site: LOCAL_SITE }, installation: { isOnMember: true } }],

@@ -1,80 +1,25 @@
 /** What `protect` and its undo decide. The trials `protect*` of the lab carry such plans out, with a real systemd. */
-import { readdirSync, readFileSync } from "node:fs";
-import { assess } from "@ovnha/cluster";
-import { parseSite } from "@ovnha/cluster/internal";
-import { changeRow, idOf, noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { changeRow, noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import { keyFileStatus } from "../../src/protect/check/key-file.ts";
 import {
   CHECK_UPLOADED,
   MARK_STOPPED,
-  PUT_UNIT,
   readHostState,
   removeUnits,
   RESTART_UNITS,
   RESTORE_PREVIOUS,
   script,
 } from "../../src/protect/host-scripts.ts";
-import { type InstallFacts, planInstall, type ProtectedHost } from "../../src/protect/plan.ts";
-import type { ProtectionPlan } from "../../src/protect/types.ts";
+import { planInstall } from "../../src/protect/plan.ts";
 import { planUndo } from "../../src/protect/undo.ts";
 import { PROGRAM, UNIT_FOLDER } from "../../src/protect/units.ts";
-
-const DEPLOY = new URL("../../../cli/deploy/", import.meta.url);
-const names = readdirSync(DEPLOY).filter((name) => /\.(service|timer)$/.test(name));
-const units = Object.fromEntries(names.map((name) => [name, readFileSync(new URL(name, DEPLOY), "utf8")]));
-const GUARD = "ovnha-check-dirs@.service";
-const SERVERS = ["ovn-ovsdb-server-sb.service", "ovn-db@sb.service", "ovn-northd.service"];
-const MEMBERS = [1, 2, 3].map((n) => `  - { name: node${n}, address: 10.0.0.${n}, ssh: node${n}, nb: false }\n`);
-
-/** Three members that serve Southbound, and this machine. Nothing is installed. */
-function factsOf(lines = "backups: /srv/ovn\n", cluster = new SampleCluster()): InstallFacts {
-  const site = { ...parseSite(`members:\n${MEMBERS.join("")}${lines}`, "site"), path: "/etc/ovnha/other.yaml" };
-  const state = { ...readHostState("user 0\nmachine one\nnode v26.15.0\n"), active: SERVERS };
-  const members = site.members.map((member) => ({ ...state, name: member.name, member, isHere: false }));
-  const observation = cluster.observation();
-  return {
-    site,
-    hosts: [...members, { ...state, name: "here", isHere: true }],
-    decisionFile: "/root/keeper.json",
-    shipped: { program: "/opt/ovnha.mjs", sha256: "ab", units },
-    observation,
-    verdict: assess(observation),
-  };
-}
-
-function changing(facts: InstallFacts, name: string, change: Partial<ProtectedHost>): InstallFacts {
-  return { ...facts, hosts: facts.hosts.map((host) => (host.name === name ? { ...host, ...change } : host)) };
-}
-
-const commandsAt = ({ steps }: ProtectionPlan, name: string): (readonly string[])[] =>
-  steps.filter(({ at }) => at === name).flatMap(({ commands }) => commands);
-
-/** The texts of the units that a plan writes on a host. */
-function written(plan: ProtectionPlan, name: string): Record<string, string> {
-  const puts = commandsAt(plan, name).filter((command) => command[2]?.endsWith(PUT_UNIT));
-  return Object.fromEntries(puts.map(([, , , , path = "", text = ""]) => [path.slice(UNIT_FOLDER.length + 1), text]));
-}
-
-/** The hosts as the plan leaves them. */
-function installed(facts: InstallFacts): InstallFacts {
-  const plan = planInstall(facts);
-  const hosts = facts.hosts.map((host, index) => {
-    const own = written(plan, host.name);
-    const enabled = commandsAt(plan, host.name).flatMap((command) => (command[1] === "enable" ? command.slice(3) : []));
-    const paths = Object.keys(own).map((name) => `${UNIT_FOLDER}/${name}`);
-    const state = { own, enabled, active: [...SERVERS, ...enabled], program: "ab", identity: idOf(index + 1) };
-    return { ...host, ...state, usingProgram: paths, usingIdentity: paths.filter((path) => path.includes("check")) };
-  });
-  return { ...facts, hosts };
-}
-
-const gist = ({ steps }: ProtectionPlan): string[] => steps.map(({ at, title }) => `${at} ${title.split(" ", 1)}`);
+import { changing, commandsAt, factsOf, gist, GUARD, installed, withoutContinuousBackup, written } from "./facts.ts";
 
 describe("the units", () => {
   test("get the site file, its folder of backups, and the installed program", () => {
     const texts = written(planInstall(factsOf()), "here");
-    expect(Object.keys(texts)).toHaveLength(6);
+    expect(Object.keys(texts)).toHaveLength(7);
     for (const [, text] of Object.entries(texts).filter(([name]) => name.endsWith(".service"))) {
       expect(text).toContain("\nEnvironment=OVNHA_SITE=/etc/ovnha/other.yaml\n");
       // Under SELinux, a program outside a bin directory would stay in systemd's own domain.
@@ -161,7 +106,8 @@ describe("a plan is refused", () => {
   test.each([
     [/node3: \S+ was created or edited/, changing(factsOf(), "node3", { foreign: [`${UNIT_FOLDER}/${GUARD}`] })],
     [/Cannot use "\/my backups"/, factsOf("backups: /my backups\n")],
-    [/no backup directory/, factsOf("...\n")],
+    [/no backup directory/, factsOf("keeper: { may: [] }\n...\n")],
+    [/Cannot add keeper.may/, factsOf("backups: /b\n...\n")],
     [/node3 is not connected/, factsOf(undefined, new SampleCluster().kill(3))],
   ])("with %s", (reason, facts) => {
     expect(planInstall(facts).blockers).toEqual([expect.stringMatching(reason)]);
@@ -189,14 +135,15 @@ describe("a later run", () => {
   const done = installed(factsOf());
 
   test("changes nothing", () => {
-    expect(planInstall(done)).toEqual({ blockers: [], warnings: [], steps: [] });
+    expect(planInstall(done)).toEqual({ blockers: [], warnings: [], may: ["heal"], steps: [] });
   });
 
   test.each([
     [["node2 Enable"], "node2", { identity: "" }],
     [["node2 Enable"], "node2", { enabled: [] }],
     [["node2 Install"], "node2", { program: undefined }],
-    [["here Start"], "here", { active: ["ovnha-backup.timer", "ovnha-rehearse.timer", "ovnha-metrics.service"] }],
+    [["here Start"], "here", { active: done.hosts[3]!.active.filter((unit) => unit !== "ovnha-keep.service") }],
+    [["node2 Enable"], "node2", { hasGuardCrashed: true }],
   ])("does only what is missing: %s", (steps, name, change) => {
     expect(gist(planInstall(changing(done, name, change)))).toEqual(steps);
   });
@@ -218,15 +165,23 @@ describe("a later run", () => {
 describe("a host without a recent Node.js", () => {
   test.each([
     ["node2", undefined, /node2: found no Node.*: the disk guard\. Install/],
-    ["here", "v25.9.0", /here: found Node.js v25.9.0.*: the keeper, backups, restore tests, the exporter\./],
     ["node2", "v26.9.0", /node2: found Node.js v26.9.0.*Install Node.js 26.15/],
   ])("is skipped and named, and the others are protected: %s", (name, node, warning) => {
     expect(planInstall(changing(factsOf(""), name, { node }))).toEqual({
       blockers: [],
       warnings: [expect.stringMatching(warning)],
       isPartial: true,
+      may: ["heal"],
       steps: planInstall(factsOf("")).steps.filter(({ at }) => at !== name),
     });
+  });
+
+  test("leaves the members without guards if it would have run the keeper", () => {
+    const { steps, warnings, isPartial } = planInstall(changing(factsOf(), "here", { node: "v25.9.0" }));
+    expect([steps, isPartial]).toEqual([[], true]);
+    expect(warnings).toEqual([
+      expect.stringMatching(/here: found Node.js v25.9.0.*the keeper.*no member gets a disk guard/),
+    ]);
   });
 });
 
@@ -236,7 +191,7 @@ describe("a failed step", () => {
 
   test("of a first installation removes its units", () => {
     const removal = removeUnits({ files: [GUARD], units: ["ovnha-check-dirs@sb.service"] });
-    expect(planInstall(factsOf()).steps[1]?.onFailure).toContainEqual(removal);
+    expect(planInstall(factsOf()).steps[2]?.onFailure).toContainEqual(removal);
   });
 
   test("of an update restores the guard and the program, before any other host is changed", () => {
@@ -248,7 +203,7 @@ describe("a failed step", () => {
   });
 
   test("of an update restarts the previous keeper, even if a later unit has failed", () => {
-    for (const { onFailure } of steps.slice(-4))
+    for (const { onFailure } of steps.slice(-5))
       expect(onFailure).toContainEqual(script(RESTART_UNITS, "ovnha-keep.service"));
   });
 });
@@ -259,7 +214,7 @@ describe("the continuous backup", () => {
   const done = { ...installed({ ...factsOf(), continuous: true }), continuous: undefined };
 
   test("is added on request without touching other units, and is removed if it fails", () => {
-    const plan = planInstall({ ...installed(factsOf()), continuous: true });
+    const plan = planInstall({ ...withoutContinuousBackup(installed(factsOf())), continuous: true });
     expect(written(plan, "here")).toEqual({ [UNIT]: expect.stringContaining("\nReadWritePaths=/srv/ovn\n") });
     expect(plan.steps[0]?.onFailure?.slice(1)).toEqual([MARK, removeUnits({ files: [UNIT], units: [UNIT] })]);
   });
@@ -277,11 +232,10 @@ describe("the continuous backup", () => {
     expect(commandsAt(plan, "here")).toEqual([]);
   });
 
-  test("is refused for a standalone server", () => {
+  test("is installed for a standalone server too", () => {
     const cluster = new SampleCluster();
     changeRow(cluster, 1, { model: "standalone" });
-    const { blockers } = planInstall({ ...factsOf(undefined, cluster), continuous: true });
-    expect(blockers).toContainEqual(expect.stringContaining("Omit --continuous"));
+    expect(written(planInstall(factsOf(undefined, cluster)), "here")).toHaveProperty([UNIT]);
   });
 
   test("is marked as stopped by the undo, so that its files raise no alert", () => {
@@ -296,7 +250,7 @@ describe("the undo", () => {
   test("stops the keeper first, and nothing on a member", () => {
     const plan = planUndo(done);
     expect(plan.steps[0]?.commands[0]).toEqual(["systemctl", "stop", "ovnha-keep.service"]);
-    expect(gist(plan).slice(5, 7)).toEqual(["node1 Remove", "node1 Remove"]);
+    expect(gist(plan).slice(6, 8)).toEqual(["node1 Remove", "node1 Remove"]);
     for (const { steps } of [plan, planInstall(factsOf())])
       expect(JSON.stringify(steps.filter(({ at }) => at !== "here"))).not.toMatch(/systemctl\W+(stop|restart)|--now/);
   });

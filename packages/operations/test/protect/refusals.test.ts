@@ -4,13 +4,14 @@ import { dirname, join } from "node:path";
 import { observe, type Site } from "@ovnha/cluster";
 import { parseSite } from "@ovnha/cluster/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { startSite } from "@ovnha/testkit/site";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { SiteMemory } from "../../src/memory/edge/site-memory.ts";
 import { readHosts } from "../../src/protect/edge/hosts.ts";
 import { readHostState } from "../../src/protect/host-scripts.ts";
 import { serverIdsOf } from "../../src/protect/plan.ts";
-import { findUnprotected, planProtection, protect } from "../../src/index.ts";
+import { checkProtection, findUnprotected, planProtection, protect } from "../../src/index.ts";
 
 vi.mock("../../src/protect/edge/hosts.ts", { spy: true });
 
@@ -61,10 +62,21 @@ describe("on hosts that answer as given", () => {
     expect(blockers).toEqual([expect.stringContaining(`sudo chown root: '${path}'`)]);
   });
 
+  test("a host that does not answer in time is not said to lack the services", async () => {
+    const member = { ...readHostState(`${SYSTEMD}text:ovnha-check-dirs@.service [Unit]\n`), member: site.members[0] };
+    const failure = "Cannot inspect here: timed out.";
+    vi.mocked(readHosts).mockResolvedValue({ hosts: [{ ...member, name: "m1", isHere: false }], failures: [failure] });
+    const memory = new SiteMemory(site, join(folder, "state"));
+    const observation = new SampleCluster().observation();
+    const { parts, unprotected } = await checkProtection(site, { memory, observation, quick: true });
+    expect(parts).toContainEqual({ name: "keeper", state: "unknown", text: failure });
+    expect(unprotected.map(({ code }) => code)).toEqual(["keeper-rights"]);
+  });
+
   test.each([
-    ["node v26.0.0\nprogram ab\n", false],
-    ["node v18.20.5\nprogram ab\n", true],
-    ["program ab\n", true],
+    ["node v26.0.0\ninstalled yes\n", false],
+    ["node v18.20.5\ninstalled yes\n", true],
+    ["installed yes\n", true],
     ["node v27.0.0\n", true],
   ])("with %j, a guard counts as missing: %s", async (state, isMissing) => {
     const server = "active ovn-ovsdb-server-sb.service\nidentity /var/lib/ovn/ovnsb_db.db\n";
@@ -79,7 +91,7 @@ describe("on hosts that answer as given", () => {
     `text:ovnha-keep.service Environment=OVNHA_SITE=${file}\ntext:ovnha-backup.service .\ntext:ovnha-backup.timer .\n`;
 
   async function unprotected(member: string, here: string, backups?: string): Promise<Record<string, string>> {
-    answer(SYSTEMD + member, SYSTEMD + here);
+    answer(SYSTEMD + member, `${SYSTEMD}${here}active ovnha-continuous-backup.service\n`);
     const memory = new SiteMemory(site, join(folder, "state"));
     // A keeper that was stopped leaves its last decision behind.
     vi.spyOn(memory, "lastDecision").mockResolvedValue({} as never);
@@ -107,7 +119,8 @@ describe("on hosts that answer as given", () => {
   });
 
   test.each([
-    ["", { command: "ovnha protect --continuous" }],
+    ["", { command: "ovnha protect" }],
+    [unitsFor(path), { command: "ovnha protect --continuous" }],
     ["text:ovnha-continuous-backup.service .\n", { text: expect.stringContaining("enable --now ovnha-continuous") }],
     ["active ovnha-continuous-backup.service\n", undefined],
   ])("with %j, the advice about a continuous backup is %j", async (state, advice) => {

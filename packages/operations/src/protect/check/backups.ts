@@ -16,7 +16,7 @@ export type BackupEvidence = { readonly statuses: Statuses; readonly summary: Pr
 const CHECK_STREAM = "Check the log of the continuous backup.";
 const NO_SCHEDULE: Status = {
   state: "not-found",
-  text: "There is a recent backup, but nothing was found that takes the next one. Run `ovnha protect --continuous`.",
+  text: "There is a recent backup, but nothing was found that takes the next one. Run `ovnha protect`.",
 };
 
 /** Returns the status of each kind of backup that is set up, and what the backups can restore. */

@@ -3,7 +3,7 @@ import type { Observation } from "@ovnha/cluster/core";
 import { serverRowOf } from "@ovnha/cluster/internal/core";
 import { evaluateBackups, storedBackupsOf } from "./backups.ts";
 import { type CheckFacts, type Installation, type RunningCluster, type Statuses, worstOf } from "./facts.ts";
-import { keeperStatus, repairOutlook } from "./keeper.ts";
+import { isUnguarded, keeperStatus, repairOutlook } from "./keeper.ts";
 import { admissionFault } from "./kubernetes.ts";
 import type { PartName, ProtectionCheck, ProtectionPart, RepairOutlook } from "./types.ts";
 import { keeperWarnings, locationWarnings } from "./warnings.ts";
@@ -50,17 +50,21 @@ export function evaluateProtection(facts: CheckFacts): Answer {
     return { name, ...(status ?? { state: "not-set-up", text: "" }) };
   });
   const isComplete = facts.others.keeper === undefined;
-  const guards = facts.others["disk-guards"]?.state ?? "not-set-up";
-  const isUnguarded = guards === "not-set-up" || guards === "failing";
-  const repair = { ...bestRepair(evaluated, isComplete), ...(isUnguarded && { isUnguarded }) };
+  const repair = {
+    ...bestRepair(evaluated, isComplete),
+    ...(isUnguarded(facts.others["disk-guards"]) && { isUnguarded: true }),
+  };
   const found = { parts, backups: bestBackups(evaluated, isComplete), repair };
   const holders = facts.installations.filter((_installation, at) => typeof evaluated[at]?.backups === "object");
   const warnings = [...locationWarnings(holders), ...facts.installations.flatMap(keeperWarnings)];
   const stored = typeof found.backups === "string" && { storedBackups: facts.installations.flatMap(storedBackupsOf) };
-  return { state: stateOf(found), ...found, ...stored, warnings };
+  return { state: stateOf({ ...found, warnings }), ...found, ...stored, warnings };
 }
 
-function evaluateInstallation(installation: Installation, { clusters, actions, doubts }: CheckFacts): Evaluated {
+function evaluateInstallation(
+  installation: Installation,
+  { clusters, actions, doubts, others }: CheckFacts,
+): Evaluated {
   const { statuses: ofBackups, summary } = evaluateBackups(installation, clusters, doubts);
   const keeper = worstOf([keeperStatus(installation, clusters), admissionFault(installation)]);
   const evidence: Statuses = { ...ofBackups, keeper };
@@ -72,7 +76,9 @@ function evaluateInstallation(installation: Installation, { clusters, actions, d
       return [name, service?.state === "failing" ? service : worstOf([evidence[name], inRam, service])];
     }),
   );
-  return { statuses, backups: summary, repair: statuses.keeper && repairOutlook(installation, statuses, actions) };
+  const repair =
+    statuses.keeper && repairOutlook(installation, { ...statuses, "disk-guards": others["disk-guards"] }, actions);
+  return { statuses, backups: summary, repair };
 }
 
 function bestBackups(evaluated: readonly Evaluated[], isComplete: boolean): Answer["backups"] {
@@ -90,8 +96,10 @@ function bestRepair(evaluated: readonly Evaluated[], isComplete: boolean): Repai
   return best ?? { wouldRestore: isComplete ? false : undefined, reasons: [reason], isBlocked: false };
 }
 
-function stateOf({ parts, backups, repair }: Omit<Answer, "state">): Answer["state"] {
+function stateOf({ parts, backups, repair, warnings = [] }: Omit<Answer, "state">): Answer["state"] {
   const worst = worstOf(parts)?.state;
-  if (worst === "failing" || backups === "none" || repair.isBlocked) return "unprotected";
-  return worst === "working" && backups !== "unknown" && repair.wouldRestore !== undefined ? "protected" : "unknown";
+  const losesAlerts = warnings.some(({ code }) => code === "alerts-undelivered");
+  if (worst === "failing" || backups === "none" || repair.isBlocked || losesAlerts) return "unprotected";
+  if (worst !== "working" || backups === "unknown" || repair.wouldRestore === undefined) return "unknown";
+  return repair.wouldRestore && repair.isUnguarded !== true ? "protected" : "partial";
 }

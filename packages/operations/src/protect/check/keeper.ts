@@ -33,25 +33,29 @@ export function keeperStatus(installation: Installation, clusters: CheckFacts["c
   return working(`on ${host}, last check ${age} ago`);
 }
 
+/** Returns whether the disk guards are known to be missing or broken. */
+export function isUnguarded(guards: Status | undefined): boolean {
+  return guards === undefined || guards.state === "not-set-up" || guards.state === "failing";
+}
+
 /** Applies those rules of the `restore` action that can be evaluated before the outage. */
 export function repairOutlook(
   { files, denial }: Installation,
-  { keeper, "continuous-backup": stream }: Statuses,
+  { keeper, "continuous-backup": stream, "disk-guards": guards }: Statuses,
   actions: CheckFacts["actions"],
 ): RepairOutlook {
   if (keeper?.state === "failing") return { wouldRestore: false, reasons: ["it has a fault"], isBlocked: false };
   if (files instanceof Error) return { reasons: ["its state could not be read"], isBlocked: false };
   const { site } = files;
-  // Wiped members usually bootstrap an empty cluster, which must be contained first.
-  const missing = [ACTIONS.contain, ACTIONS.restore].flatMap(({ allowedBy }) =>
-    mayDo(site, ...allowedBy) ? [] : allowedBy[0],
-  );
+  // Only "contain" lets the keeper stop a cluster that wiped members have bootstrapped.
+  const isOutrun = isUnguarded(guards) && !mayDo(site, "contain");
   const waitMs = restoreWaitMs(actions);
   const obstacles = [...reachedActionLimit(files), ...(typeof denial === "string" ? [denial] : [])];
   const lacksStream = stream === undefined || stream.state === "failing";
   const wasRolledBack = Object.values(files.known).some((known) => known?.committed?.cutTo !== undefined);
   const reasons = [
-    ...(missing.length > 0 ? [`keeper.may lacks ${missing.join(" and ")}`] : []),
+    ...(mayDo(site, "restore") ? [] : ["keeper.may lacks heal"]),
+    ...(isOutrun ? ["without a working disk guard, the members would bootstrap an empty cluster first"] : []),
     ...(lacksStream ? ["it needs a working continuous backup"] : []),
     ...(wasRolledBack ? ["the cluster has lost committed log entries before"] : []),
     ...obstacles,
@@ -65,6 +69,7 @@ export function repairOutlook(
 
   const doubts = [actions, denial].flatMap((read) => (read instanceof Error ? read.message : []));
   if (keeper?.state !== "working" || stream?.state !== "working") doubts.push("its services could not be verified");
+  if (guards?.state !== "working" && !isUnguarded(guards)) doubts.push("the disk guards could not be verified");
   const unseen = unseenMembers(files);
   if (unseen.length > 0) doubts.push(`it has not seen the database files on ${unseen.join(", ")} yet`);
   return { wouldRestore: doubts.length === 0 ? true : undefined, reasons: doubts, isBlocked };

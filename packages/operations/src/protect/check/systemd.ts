@@ -2,11 +2,23 @@
 import { parseRemembered, type RememberedFile } from "@ovnha/backup/internal";
 import type { Observation } from "@ovnha/cluster/core";
 import { baseName, HERE, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
+import { disksOn, lacksVerdict } from "../guard-verdicts.ts";
 import { hasRuntime } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
-import { BACKUP, CONTINUOUS_BACKUP, EXPORTER, GUARD_OF_BOTH, guardOf, KEEPER, REHEARSAL } from "../units.ts";
-import { UNIT_FOLDER, type UnitSet } from "../units.ts";
+import {
+  BACKUP,
+  CONTINUOUS_BACKUP,
+  EXPORTER,
+  GUARD_OF_BOTH,
+  guardOf,
+  guardOfEach,
+  KEEPER,
+  REHEARSAL,
+} from "../units.ts";
+import { programHashIn, UNIT_FOLDER, type UnitSet } from "../units.ts";
 import { failing, type Status, type Statuses, unknown, working, worstOf } from "./facts.ts";
+
+const GUARD_FILES: readonly string[] = [...GUARD_OF_BOTH.files, ...guardOfEach([]).files];
 
 /** Returns the name of a host for messages. */
 export function placeOf({ name }: Pick<ProtectedHost, "name">): string {
@@ -49,13 +61,13 @@ export function unitStatus(host: ProtectedHost, set: UnitSet): Status | undefine
 
 /** Returns whether a member is known to lack a working guard. Only root can read the identity, and sees systemd's Node.js. */
 export function isUnarmed(site: Site, host: ProtectedHost): boolean {
-  const { member, active, enabled, identity, isRoot, own, program } = host;
+  const { member, active, enabled, identity, isRoot, own, hasProgram } = host;
   const guard = member && guardOf(site, member, active);
   if (member === undefined || guard === undefined) return false;
   const isEnabled = [guard, GUARD_OF_BOTH].some(({ units }) => units.every((unit) => enabled.includes(unit)));
   const isRemembered = member.serves.every((key) => identity.includes(member.databases[key].file));
   // A guard that cannot run neither compares identities nor learns new ones. It runs on every Node.js 26.
-  const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !hasRuntime(host, "26"));
+  const isSkipped = guard.files.some((name) => name in own) && (!hasProgram || !hasRuntime(host, "26"));
   return !isEnabled || (isRoot && (!isRemembered || isSkipped));
 }
 
@@ -67,16 +79,18 @@ export type HostSurvey = {
   readonly identitiesInRam: readonly string[];
 };
 
-/** Returns the status of all guards. `hasRunProtect`: they are expected even if every member was replaced since. */
+/** Returns the status of all guards. `serviceHosts` run the site's keeper and backups. */
 export function guardStatus(
   site: Site,
   { hosts, failures: [failure], identitiesInRam: [inRam] }: HostSurvey,
   observation: Observation,
-  hasRunProtect: boolean,
+  serviceHosts: readonly ProtectedHost[],
 ): Status | undefined {
+  // protect installs both together, so the guards are expected even if every member was replaced since.
+  const areExpected = serviceHosts.some(({ own }) => CONTINUOUS_BACKUP.files.every((name) => name in own));
   const members = hosts.filter(({ member }) => member !== undefined);
   const fits = ({ member, active }: ProtectedHost): boolean => (member && guardOf(site, member, active)) !== undefined;
-  if (!members.some((host) => host.usingIdentity.length > 0 || (hasRunProtect && fits(host))))
+  if (!members.some((host) => host.usingIdentity.length > 0 || (areExpected && fits(host))))
     return failure === undefined ? undefined : { state: "not-found", text: failure };
 
   const readable = members.filter((host) => host.isRoot && fits(host));
@@ -92,12 +106,42 @@ export function guardStatus(
     return failing(
       `The disk guard is not active on ${unarmed.map(placeOf).join(", ")}. Run \`ovnha protect\` again on the keeper's host.`,
     );
+  const fault = findGuardFault(readable, serviceHosts, observation);
+  if (fault !== undefined) return fault;
   if (inRam !== undefined) return failing(`${inRam}.`);
   if (failure !== undefined) return unknown(failure);
+  const unseen = readable.find(({ name }) => disksOn(name, observation).includes(undefined));
+  if (unseen !== undefined)
+    return unknown(`Cannot check the disk guard on ${unseen.name}, because its data directory could not be read.`);
   const unread = members.find((host) => !readable.includes(host));
   if (unread === undefined) return working(`on ${members.map(placeOf).join(", ")}`);
   const reason = unread.isRoot ? "a server is not running in its usual systemd unit" : "that needs root access";
   return unknown(`Cannot check the disk guard on ${unread.name}, because ${reason}.`);
+}
+
+/** Returns the first fault of guards that are enabled. */
+function findGuardFault(
+  members: readonly ProtectedHost[],
+  serviceHosts: readonly ProtectedHost[],
+  observation: Observation,
+): Status | undefined {
+  const current = serviceHosts.flatMap(({ own }) => KEEPER.files.flatMap((name) => programHashIn(own[name]) ?? []));
+  const isOutdated = ({ own }: ProtectedHost): boolean =>
+    current.length > 0 && GUARD_FILES.some((name) => name in own && !current.includes(programHashIn(own[name]) ?? ""));
+  const faults: readonly (readonly [(host: ProtectedHost) => boolean, string])[] = [
+    [
+      (host) => host.hasGuardCrashed,
+      "crashed in its last run. Read `journalctl --unit 'ovnha-check-dirs*'` there, and run",
+    ],
+    [isOutdated, "has another version of ovnha than the keeper. Run"],
+    [(host) => lacksVerdict(host.name, observation), "has left no proof that it ran since the last boot. Run"],
+  ];
+  for (const [hasFault, text] of faults) {
+    const names = members.filter(hasFault).map(placeOf).join(", ");
+    if (names !== "")
+      return failing(`The disk guard on ${names} ${text} \`ovnha protect\` again on the keeper's host.`);
+  }
+  return undefined;
 }
 
 function remembersOtherCluster({ name, member, identity }: ProtectedHost, { databases }: Observation): boolean {

@@ -30,7 +30,7 @@ export type BackupSummary = {
 export type RepairOutlook = {
   /** Undefined if that is not known. */
   readonly wouldRestore?: boolean | undefined;
-  /** A disk guard is missing, so a controller can refill an empty cluster first. The keeper then alerts instead of restoring. */
+  /** A disk guard is missing or does not work, so a controller can refill an empty cluster first. The keeper then alerts instead of restoring. */
   readonly isUnguarded?: boolean | undefined;
   /** Why it would not, or what could not be read. */
   readonly reasons: readonly string[];
@@ -41,8 +41,11 @@ export type RepairOutlook = {
 };
 
 export type ProtectionCheck = {
-  /** `protected`: every database has a backup, and everything that was set up is known to work. */
-  readonly state: "protected" | "unprotected" | "unknown";
+  /**
+   * `protected`: everything that was set up is known to work, and the site would heal a wipe of all members by itself. `partial`:
+   * every database has a backup, and everything works, but that wipe would need an operator; `repair` says why.
+   */
+  readonly state: "protected" | "partial" | "unprotected" | "unknown";
   readonly parts: readonly ProtectionPart[];
   /** `none`: a database has no backup of its running cluster. */
   readonly backups: BackupSummary | "none" | "unknown";
@@ -59,7 +62,7 @@ export type ProtectionCheck = {
       }[]
     | undefined;
   readonly repair: RepairOutlook;
-  /** Weaknesses that do not change the state. The codes are stable. */
+  /** Weaknesses. Only `alerts-undelivered` changes the state. The codes are stable. */
   readonly warnings?:
     | readonly {
         readonly code: "backups-on-member" | "no-alerts" | "alerts-undelivered" | "older-version";

@@ -1,4 +1,4 @@
-/** Finds the weaknesses of a protection that works as it was set up. They do not change the state. */
+/** Finds the weaknesses of a protection that works as it was set up, and alerts that are not delivered. */
 import { VERSION } from "@ovnha/backup/internal";
 import { formatDuration } from "@ovnha/client/util/quantities";
 import type { Installation } from "./facts.ts";

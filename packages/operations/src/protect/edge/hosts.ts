@@ -16,14 +16,19 @@ export function isForPractice({ members }: Site): boolean {
   return members.length > 1 && members.every(({ host }) => host.kind === "local");
 }
 
+type SurveyOptions = {
+  readonly timeoutMs: number;
+  readonly hashesProgram?: boolean;
+  readonly signal: AbortSignal | undefined;
+};
+
 /** Sends one command to each host. `failures` has a sentence for each host that did not answer. */
 export async function readHosts(
   site: Site,
-  timeoutMs: number,
-  signal: AbortSignal | undefined,
+  { timeoutMs, hashesProgram = false, signal }: SurveyOptions,
 ): Promise<{ readonly hosts: ProtectedHost[]; readonly failures: string[] }> {
   const failures: string[] = [];
-  const command = ["sh", "-c", SURVEY_SCRIPT, "ovnha", site.identity ?? IDENTITY_PATH];
+  const command = ["sh", "-c", SURVEY_SCRIPT, "ovnha", site.identity ?? IDENTITY_PATH, hashesProgram ? "hash" : ""];
   // A relay has no file to guard.
   const members = site.members.filter(({ serves, relays = [] }) => serves.length > relays.length);
   const answers = [...members, undefined].map(async (member): Promise<ProtectedHost[]> => {

@@ -33,7 +33,10 @@ const COMMAND_MS = 3_700_000;
 export type PlanProtectionOptions = {
   /** What to install, or `undo` for the plan that removes it. */
   readonly install: ProtectionFiles | "undo";
-  /** Also installs the continuous backup. Once installed, it is updated and removed with the other units. */
+  /**
+   * Whether to add the continuous backup, without which no disk guards are added either. Default: on a first run, and whenever the
+   * keeper may restore. Once installed, it is updated and removed with the other units.
+   */
   readonly continuous?: boolean | undefined;
   /** With `undo`: removes only the services on this machine, for a site that another keeper still protects. */
   readonly keepGuards?: boolean | undefined;
@@ -44,7 +47,10 @@ export type PlanProtectionOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-/** Returns the plan that installs the keeper, the backups and the exporter here, and the disk guard on every member. It changes nothing. */
+/**
+ * Returns the plan that installs the keeper, the backups and the exporter here, and the disk guard on every member. It changes
+ * nothing. The plan of a site's first installation sets `keeper.may` to `heal`, unless the site file has that key.
+ */
 export async function planProtection(given: Site, options: PlanProtectionOptions): Promise<ProtectionPlan> {
   checkOptions("planProtection", options);
   const { install, continuous, keepGuards, acceptInRam = false, memory, signal } = options;
@@ -54,7 +60,8 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
   const site = { ...given, path: given.path };
   const own = await ownObstacle(site.path, options);
   if (own !== undefined) return joinPlans([{ blockers: [own] }]);
-  const { hosts, failures } = await readHosts(install === "undo" ? site : withoutAgent(site), SURVEY_MS, signal);
+  const survey = { timeoutMs: SURVEY_MS, hashesProgram: true, signal };
+  const { hosts, failures } = await readHosts(install === "undo" ? site : withoutAgent(site), survey);
   const blockers = hosts.flatMap(obstaclesOf);
   if (failures.length > 0 && install !== "undo")
     blockers.push(
@@ -83,11 +90,17 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
     signal,
   });
   const lacksBackupDirectory = site.backups !== undefined && !existsSync(site.backups);
-  const plan = joinPlans([
-    disks,
-    bucket,
-    planInstall({ ...facts, shipped, versions, observation, verdict, continuous, offsite, lacksBackupDirectory }),
-  ]);
+  const units = planInstall({
+    ...facts,
+    shipped,
+    versions,
+    observation,
+    verdict,
+    continuous,
+    offsite,
+    lacksBackupDirectory,
+  });
+  const plan = joinPlans([disks, bucket, units]);
   if (plan.blockers.length > 0) return plan;
   const comparison = {
     history,
@@ -99,7 +112,7 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
   if (doubt !== undefined) return joinPlans([plan, { blockers: [unconfirmedText(doubt)] }]);
   const changed = hosts.filter(({ name }) => plan.steps.some(({ at }) => at === name));
   const refusals = await Promise.all(changed.map((host) => askGuard(site, host, signal)));
-  return { ...joinPlans([plan, { blockers: refusals.flat() }]), serverIds: serverIdsOf(observation) };
+  return { ...joinPlans([plan, { blockers: refusals.flat() }]), may: units.may, serverIds: serverIdsOf(observation) };
 }
 
 /** The guard would record an empty cluster as the real one, and the keeper could replace a reinstalled one. */
@@ -133,7 +146,8 @@ async function ownObstacle(
   path: string,
   { install, continuous, keepGuards }: PlanProtectionOptions,
 ): Promise<string | undefined> {
-  const flags = install === "undo" ? ["--undo"] : continuous === true ? ["--continuous"] : [];
+  const flags = install === "undo" ? ["--undo"] : [];
+  if (continuous !== undefined) flags.push(continuous ? "--continuous" : "--no-continuous");
   if (keepGuards === true) flags.push("--keep-guards");
   const command = ["sudo", "ovnha", "protect", ...flags, "--site", path];
   if (process.getuid?.() !== 0) return `Only root can change systemd units. Run \`${commandText(command)}\`.`;

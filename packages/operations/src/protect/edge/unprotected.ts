@@ -1,17 +1,18 @@
 /** What is not protected yet, as far as this machine can know. It is information, and no part of the health. */
 import { resolve } from "node:path";
 import { findRamFileSystem, IDENTITY_PATH } from "@ovnha/backup/internal";
-import { hostRunners, KEEPER_RIGHTS, kubectlGet, parseChartDeployment } from "@ovnha/cluster/internal";
+import { hostRunners, kubectlGet, parseChartDeployment } from "@ovnha/cluster/internal";
 import { databasesOf, runnerAt, type Site } from "@ovnha/cluster/internal/core";
 import { expectsContinuousBackup } from "../../examine/edge/backups.ts";
 import { storageWarnings } from "../../memory/edge/ram.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
-import { mayDo } from "../../keeper/limits.ts";
+import { HEALING, mayDo } from "../../keeper/limits.ts";
 import type { ChartSurvey } from "../check/edge/on-kubernetes.ts";
 import { cannotRead } from "../check/edge/service-files.ts";
 import { type HostSurvey, isUnarmed, runs, unitStatus } from "../check/systemd.ts";
 import { hasRuntime } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
+import { isFirstInstallation } from "../scope.ts";
 import type { Unprotected } from "../types.ts";
 import { BACKUP, CONTINUOUS_BACKUP, KEEPER, siteLine, type UnitSet } from "../units.ts";
 import { isForPractice, readHosts } from "./hosts.ts";
@@ -22,7 +23,7 @@ export type UnprotectedOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-export const INSTALL_CHART = "helm install ovnha deploy/chart --set image=IMAGE --set backups.continuous=true";
+export const INSTALL_CHART = "helm install ovnha deploy/chart --set image=IMAGE";
 const PROTECT = "ovnha protect";
 const NO_CONTINUOUS_BACKUP = {
   code: "no-continuous-backup",
@@ -51,7 +52,7 @@ export async function surveySetup(site: Site, memory: SiteMemory, signal: AbortS
     return { ...withoutHosts, chart: { at, deployments: await asked.catch(cannotRead("the ovnha Deployment")) } };
   }
   if (!canHaveUnits(site)) return withoutHosts;
-  const { hosts, failures } = await readHosts(site, ASK_MS, signal);
+  const { hosts, failures } = await readHosts(site, { timeoutMs: ASK_MS, signal });
   const identitiesInRam = (await Promise.all(hosts.map((host) => findIdentityInRam(site, host)))).flat();
   return { hasDecided, hosts, failures, identitiesInRam };
 }
@@ -86,7 +87,7 @@ async function findIdentityInRam(site: Site, { name, member, identity }: Protect
 
 /** Returns the missing services and permissions. */
 async function findMissing(site: Site, setup: Setup, signal: AbortSignal | undefined): Promise<Unprotected[]> {
-  const { hasDecided, hosts, chart } = setup;
+  const { hasDecided, hosts, failures, chart } = setup;
   if (chart !== undefined) {
     const { at, deployments } = chart;
     if (site.profile.name !== "kube-ovn") return [];
@@ -98,7 +99,7 @@ async function findMissing(site: Site, setup: Setup, signal: AbortSignal | undef
       command: `${upgrade} --set image=IMAGE --set backups.continuous=true`,
     };
     // Only the keeper's own pod has the site file of the chart.
-    const allow = `${upgrade} --set 'keeper.may={${KEEPER_RIGHTS}}'`;
+    const allow = `${upgrade} --set 'keeper.may={${withHealing(site).join()}}'`;
     if (hasDecided)
       return [...((await expectsContinuousBackup(site, signal)) ? [] : [noStream]), ...missingRights(site, "", allow)];
     // Without the right to ask, nothing is known.
@@ -116,22 +117,25 @@ async function findMissing(site: Site, setup: Setup, signal: AbortSignal | undef
   const backsUpElsewhere = hosts.some((host) => !host.isHere && runs(host, BACKUP));
   const stoppedKeeper = findStopped(hosts, KEEPER, "no-keeper");
   const canProtect = hosts.some(({ member, machine }) => member !== undefined && machine !== undefined);
+  const isFirst = canProtect && isFirstInstallation(hosts);
+  // A host that has not answered may run the services.
+  const isComplete = failures.length === 0;
   const found: Unprotected[] = [];
   const add = (code: Unprotected["code"], text: string, without: string): unknown =>
     found.push({ code, text, command: canProtect ? PROTECT : without });
   if (unarmed.length > 0) add("no-guard", unarmedText(unarmed), "");
-  if (site.backups === undefined && !backsUpElsewhere)
+  if (site.backups === undefined && !backsUpElsewhere && isComplete)
     add("no-backups", 'No backup directory is configured (the "backups" key in the site file).', "");
   else found.push(...findStopped(hosts, BACKUP, "no-backups"));
   const stoppedStream = findStopped(hosts, CONTINUOUS_BACKUP, NO_CONTINUOUS_BACKUP.code);
   const hasStreamUnit = stoppedStream.length > 0 || hosts.some((host) => runs(host, CONTINUOUS_BACKUP));
-  // A single member may be a standalone server, which cannot be followed.
-  if (!hasStreamUnit && site.members.length > 1 && !(await expectsContinuousBackup(site, signal))) {
+  if (!hasStreamUnit && isComplete && !(await expectsContinuousBackup(site, signal))) {
     const byHand = site.backups === undefined ? "" : "ovnha backup take --follow";
-    found.push({ ...NO_CONTINUOUS_BACKUP, command: canProtect ? `${PROTECT} --continuous` : byHand });
+    const protect = isFirst ? PROTECT : `${PROTECT} --continuous`;
+    found.push({ ...NO_CONTINUOUS_BACKUP, command: canProtect ? protect : byHand });
   }
   found.push(...stoppedStream, ...stoppedKeeper);
-  if (!hasDecided && keepers.length + stoppedKeeper.length === 0)
+  if (!hasDecided && isComplete && keepers.length + stoppedKeeper.length === 0)
     add(
       "no-keeper",
       "No keeper (the automatic recovery service) was found on this machine or on any member.",
@@ -140,9 +144,10 @@ async function findMissing(site: Site, setup: Setup, signal: AbortSignal | undef
   // This file says nothing about the rights of a keeper that reads another one.
   const path = resolve(site.path);
   if (keepers.length > 0 && !keepers.some((host) => keeperReads(host, path))) return found;
-  const rights = KEEPER_RIGHTS.filter((right) => right !== "remove-retired");
-  const line = `keeper: { may: [${rights.join(", ")}] }`;
-  return [...found, ...missingRights(site, ` To allow all actions, set this key in ${site.path}:\n${line}`, "")];
+  // The first run of protect sets the key.
+  if (isFirst && keepers.length === 0 && site.keeper?.may === undefined) return found;
+  const line = `keeper: { may: [${withHealing(site).join(", ")}] }`;
+  return [...found, ...missingRights(site, ` Set this key in ${site.path}:\n${line}`, "")];
 }
 
 function unarmedText(hosts: readonly ProtectedHost[]): string {
@@ -167,7 +172,12 @@ function keeperReads({ isHere, own }: ProtectedHost, path: string): boolean {
 }
 
 function missingRights(site: Site, remedy: string, command: string): Unprotected[] {
-  if (mayDo(site, "contain") && mayDo(site, "rebuild")) return [];
-  const text = `Automatic recovery cannot restore a lost quorum unless keeper.may allows both contain and rebuild.${remedy}`;
+  if (mayDo(site, "rebuild") && mayDo(site, "restore")) return [];
+  const text = `The keeper may not repair every wipe. With heal in keeper.may, it makes every repair that discards nothing.${remedy}`;
   return [{ code: "keeper-rights", text, command }];
+}
+
+/** Returns `heal`, and the allowed actions that it does not include. */
+function withHealing({ keeper }: Site): string[] {
+  return ["heal", ...(keeper?.may ?? []).filter((action) => !HEALING.includes(action))];
 }

@@ -20,7 +20,7 @@ export type CheckProtectionOptions = UnprotectedOptions & {
   readonly observation?: Observation | undefined;
   /**
    * Only looks for faults, as `ovnha doctor` does: it skips the exporter's scrape, the check for storage in RAM, and the keeper's
-   * permissions and past actions. The state is then never `protected`.
+   * permissions and past actions. The state is then `unprotected` or `unknown`.
    */
   readonly quick?: boolean | undefined;
 };
@@ -51,7 +51,7 @@ export async function checkProtection(site: Site, options: CheckProtectionOption
   const answer = evaluateProtection({ ...found, actions, doubts, clusters: runningClusters(databases, observation) });
   // On hosts, the gate is a command and not a service.
   const parts = answer.parts.filter(({ name }) => name !== "gate" || setup.chart !== undefined);
-  return { ...answer, parts, state: isQuick && answer.state === "protected" ? "unknown" : answer.state, unprotected };
+  return { ...answer, parts, state: isQuick && answer.state !== "unprotected" ? "unknown" : answer.state, unprotected };
 }
 
 /** Returns an observation of exactly these databases. */
@@ -62,7 +62,8 @@ async function observationOf(
 ): Promise<Observation> {
   const seen = observation?.databases.filter(({ database }) => databases.includes(database));
   if (observation !== undefined && seen?.length === databases.length) return { ...observation, databases: seen };
-  return await observe(site, { databases, signal });
+  // The disk guards' verdicts come with the disks. The database files need not be read for that.
+  return await observe(site, { databases, extras: ["disk"], fileBytesMax: 0, signal });
 }
 
 async function readActions(site: Site): Promise<CheckFacts["actions"]> {

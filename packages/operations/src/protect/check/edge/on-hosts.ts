@@ -51,7 +51,7 @@ export async function findOnHosts(search: Search, survey: HostSurvey, ssh: strin
   const hasOwnUnits = ({ own }: ProtectedHost): boolean => Object.keys(own).length > 0;
   // `protect` never installs guards without services.
   const hasOwnGuards = hosts.some((host) => host.member !== undefined && hasOwnUnits(host));
-  const doubt = used.length > 0 ? undefined : hasOwnGuards ? ELSEWHERE : survey.failures[0];
+  const doubt = used.length > 0 ? undefined : (survey.failures[0] ?? (hasOwnGuards ? ELSEWHERE : undefined));
   const unread = named instanceof Error ? named.message : doubt;
   const missing = unread === undefined ? {} : servicesNotFound(unread, hasOwnGuards);
   // A laptop's copy of the site file names a backup directory that exists only on the services' host.
@@ -60,7 +60,7 @@ export async function findOnHosts(search: Search, survey: HostSurvey, ssh: strin
     const isOnMember = hosts.some((host) => host.isHere && host.member !== undefined);
     installations.push({ ...(await readThisMachine(search)), isOnMember });
   }
-  const guards = guardStatus(site, survey, observation, used.some(hasOwnUnits));
+  const guards = guardStatus(site, survey, observation, used);
   return {
     installations,
     others: { ...missing, "disk-guards": guards },
