@@ -121,14 +121,14 @@ describe.skipIf(process.platform !== "linux")("the site file", () => {
 });
 
 describe("the disk guards", () => {
-  const DISK = { path: "/var/lib/ovn/ovnsb_db.db" } as DiskFacts;
+  const DISK: DiskFacts = { process: "running" };
   const ADMITTED: DiskFacts = { ...DISK, guard: { verdict: "admitted", message: "" } };
 
   function siteWith(second: DiskFacts | undefined, change: Partial<ProtectedHost>): InstallFacts {
     const cluster = new SampleCluster().disk(1, ADMITTED).disk(3, ADMITTED);
     if (second !== undefined) cluster.disk(2, second);
     const facts = installed(factsOf(undefined, cluster));
-    const hosts = facts.hosts.map((host) => ({ ...host, identity: `${host.identity} ${DISK.path}` }));
+    const hosts = facts.hosts.map((host) => ({ ...host, identity: `${host.identity} /var/lib/ovn/ovnsb_db.db` }));
     return changing({ ...facts, hosts }, "node2", change);
   }
 

@@ -15,6 +15,7 @@ export type JsonReport = {
   readonly result?: { readonly outcome: string };
   readonly error?: Coded & { readonly message: string };
   readonly health?: string;
+  readonly state?: string;
   readonly operations?: readonly unknown[];
   readonly nextStep?: { readonly state: string; readonly actions: readonly string[] };
   readonly unprotected?: readonly (Coded & { readonly text: string })[];

@@ -6,7 +6,7 @@ import { databasesOf, runnerAt, type Site } from "@ovnha/cluster/internal/core";
 import { expectsContinuousBackup } from "../../examine/edge/backups.ts";
 import { storageWarnings } from "../../memory/edge/ram.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
-import { HEALING, mayDo } from "../../keeper/limits.ts";
+import { mayDo } from "../../keeper/limits.ts";
 import type { ChartSurvey } from "../check/edge/on-kubernetes.ts";
 import { cannotRead } from "../check/edge/service-files.ts";
 import { type HostSurvey, isUnarmed, runs, unitStatus } from "../check/systemd.ts";
@@ -177,7 +177,7 @@ function missingRights(site: Site, remedy: string, command: string): Unprotected
   return [{ code: "keeper-rights", text, command }];
 }
 
-/** Returns `heal`, and the allowed actions that it does not include. */
+/** Returns the allowed actions with `heal`. The others stay, because an action that is named may discard data. */
 function withHealing({ keeper }: Site): string[] {
-  return ["heal", ...(keeper?.may ?? []).filter((action) => !HEALING.includes(action))];
+  return ["heal", ...(keeper?.may ?? [])];
 }

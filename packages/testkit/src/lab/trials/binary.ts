@@ -24,7 +24,7 @@ async function removeNode(lab: Lab): Promise<void> {
 async function switchBothWays(lab: Lab): Promise<void> {
   const { operator, members } = lab;
   const installed = (): Promise<string[]> => Promise.all([...members, operator.host].map(installedFiles));
-  await operator.must("protect", "--continuous", "--yes");
+  await operator.must("protect", "--yes");
   const withNpm = await installed();
 
   operator.variables = ["PATH=/root:/usr/sbin:/usr/bin"];

@@ -1,38 +1,101 @@
-/** A trial in which every member is wiped, and the keeper restores the continuous backup. */
+/** Trials in which every member is wiped, and the keeper restores the continuous backup. */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "../../wait-for.ts";
+import type { Host } from "../host.ts";
 import { type Lab, pauseMs } from "../lab.ts";
 import type { Operator } from "../operator.ts";
 import { recordsBelow } from "../oracle/evidence.ts";
 import { DATABASES, KEYS, type Key, type Server } from "../server.ts";
-import { SHORT_EVIDENCE_S } from "./running-keeper.ts";
+import { untilCheck } from "./protect-check.ts";
 import type { Trial } from "./trial.ts";
 
 const PATIENCE_MS = 360_000;
 
 export type BeforeCut = { readonly writes: readonly string[]; readonly clusterIds: readonly string[] };
-const beforeCuts = new WeakMap<Lab, BeforeCut>();
 
-export const KEEPER_RESTORE: Trial = {
-  about: "after protect --continuous, all members are wiped and bootstrap an empty cluster; no command is typed",
-  losesNoPacket: true,
-  async damage(lab) {
-    lab.operator.siteText += `keeper: { may: [contain, rebuild, restore], evidenceSeconds: ${SHORT_EVIDENCE_S} }\n`;
-    await lab.operator.must("protect", "--continuous", "--yes");
-    beforeCuts.set(lab, await wipeAllMembers(lab));
+export const KEEPER_RESTORE: Trial = withDefaults("all members are wiped at once", wipeAtOnce);
+
+export const KEEPER_RESTORE_TRIALS: Readonly<Record<string, Trial>> = {
+  "keeper-restores": KEEPER_RESTORE,
+  "keeper-restores-in-turn": withDefaults("all members are wiped, one after another", wipeInTurn),
+  "keeper-restores-twice": {
+    ...KEEPER_RESTORE,
+    about: "keeper-restores, and then the same wipe again",
+    async act(lab) {
+      await KEEPER_RESTORE.act?.(lab);
+      await awaitProtection(lab);
+      await expectHealed(lab, await wipeAtOnce(lab), 2);
+    },
   },
-  act: (lab) => expectRestore(lab, lab.operator, beforeCuts.get(lab) as BeforeCut),
 };
 
-/** Cuts the members' power during writes, and boots them with empty disks. */
+function withDefaults(story: string, wipe: (lab: Lab) => Promise<readonly string[]>): Trial {
+  const safeWrites = new WeakMap<Lab, readonly string[]>();
+  return {
+    about: `after a bare protect, ${story}; no empty cluster serves, and no command is typed`,
+    losesNoPacket: true,
+    async damage(lab) {
+      await lab.operator.must("protect", "--yes");
+      await awaitProtection(lab);
+      safeWrites.set(lab, await wipe(lab));
+    },
+    act: (lab) => expectHealed(lab, safeWrites.get(lab) as readonly string[], 1),
+  };
+}
+
+function awaitProtection({ operator }: Lab): Promise<void> {
+  return untilCheck(operator, 0, ({ state }) => state === "protected");
+}
+
+/** Returns the writes that must survive a cut now. The writer pauses for a second after each, so only the last can be from the final second. */
+function writesBeforeLastSecond(lab: Lab): readonly string[] {
+  return lab.acknowledged().slice(0, -1);
+}
+
+async function wipeAtOnce(lab: Lab): Promise<readonly string[]> {
+  await lab.moreWrites(2);
+  await Promise.all(lab.members.map((host) => host.powerOff()));
+  const writes = writesBeforeLastSecond(lab);
+  await Promise.all(lab.members.map((host) => bootWiped(lab, host)));
+  return writes;
+}
+
+/** Each member is wiped as soon as the previous one has booted, as a rolling reboot would do it. */
+async function wipeInTurn(lab: Lab): Promise<readonly string[]> {
+  const [first, ...others] = lab.members as [Host, ...Host[]];
+  await bootWiped(lab, first);
+  await lab.moreWrites(2);
+  for (const host of others) await bootWiped(lab, host);
+  return writesBeforeLastSecond(lab);
+}
+
+async function bootWiped(lab: Lab, host: Host): Promise<void> {
+  await host.wipe();
+  await host.boot();
+  lab.note(`${host.name} has booted with an empty disk`);
+  for (const key of KEYS) {
+    const verdict = host.path(`var/lib/ovn/.ovnha-guard-${key}`);
+    assert(existsSync(verdict), `the ${key} disk guard has not run on ${host.name}`);
+    assert.match(readFileSync(verdict, "utf8"), /^verdict wiped$/m, `${key} has started on ${host.name}`);
+  }
+}
+
+/** Waits for the keeper's restore with this number, and verifies the writes, and that the continuous backup follows again. */
+async function expectHealed(lab: Lab, writes: readonly string[], restores: number): Promise<void> {
+  await expectHealing(lab, lab.operator, new RegExp(`(done: \\(restore\\).*){${restores}} idle`, "s"));
+  await expectWrites(lab, writes);
+  assert.deepEqual(lab.acknowledged("other"), [], "an empty cluster has taken writes");
+  await expectBackupFollows(lab, lab.operator);
+}
+
+/** Cuts the members' power during writes, and boots them with empty disks and without their disk guards' saved identities. */
 export async function wipeAllMembers(lab: Lab): Promise<BeforeCut> {
   const clusterIds = await runningClusters(lab);
   await lab.moreWrites(5);
   await Promise.all(lab.members.map((host) => host.powerOff()));
-  // The writer pauses for a second after each write, so only the last one can be from the final second.
-  const writes = lab.acknowledged().slice(0, -1);
+  const writes = writesBeforeLastSecond(lab);
   await Promise.all(lab.members.map((host) => host.wipe()));
   // With their saved identities, the disk guards would prevent the empty cluster that the backup must refuse.
   for (const host of lab.members) rmSync(host.path("var/lib/ovnha"), { recursive: true });
@@ -51,7 +114,7 @@ export async function expectHealing(lab: Lab, operator: Operator, pattern: RegEx
   }
 }
 
-/** Waits until the keeper on this operator's host has restored the site, and verifies the writes and the continuous backup. */
+/** After {@link wipeAllMembers}, waits until the keeper on this operator's host has restored the site, and verifies the writes and the continuous backup. */
 export async function expectRestore(lab: Lab, operator: Operator, { writes, clusterIds }: BeforeCut): Promise<void> {
   await expectHealing(lab, operator, /done: \(restore\).* idle/s);
   assert.match(
@@ -59,13 +122,18 @@ export async function expectRestore(lab: Lab, operator: Operator, { writes, clus
     /refusing to back up cluster/,
     "the continuous backup never met the empty cluster",
   );
+  await expectWrites(lab, writes);
+  const followed = await expectBackupFollows(lab, operator);
+  const expected = new Set([...clusterIds, ...(await runningClusters(lab))]);
+  assert.deepEqual(followed, expected, "the continuous backup has a file of the empty cluster");
+}
 
+async function expectWrites(lab: Lab, writes: readonly string[]): Promise<void> {
   const select = { op: "select", table: "Address_Set", where: [], columns: ["name"] };
   const [rows = []] = await firstServer(lab, "nb").transact([select]);
   const missing = writes.filter((name) => !rows.some((row) => row["name"] === name));
   assert.deepEqual(missing, [], `${missing.length} writes from before the last second are lost`);
   lab.note(`all ${writes.length} writes from before the last second are back`);
-  await expectBackupFollows(lab, operator, [...clusterIds, ...(await runningClusters(lab))]);
 }
 
 function firstServer(lab: Lab, key: Key): Server {
@@ -81,8 +149,9 @@ function runningClusters(lab: Lab): Promise<string[]> {
   return Promise.all(servers.map(async (server) => (await server.control("cluster/cid", server.database)).trim()));
 }
 
-/** Verifies that a new write reaches the continuous backup, and that its files are of exactly these clusters. */
-async function expectBackupFollows(lab: Lab, operator: Operator, clusterIds: readonly string[]): Promise<void> {
+/** Verifies that a new write reaches the continuous backup, and returns the clusters of which it has files. */
+async function expectBackupFollows(lab: Lab, operator: Operator): Promise<Set<string>> {
+  const clusterIds = await runningClusters(lab);
   const directory = join(operator.host.path("backups"), "continuous");
   const followed = (): string[] =>
     readdirSync(directory)
@@ -93,5 +162,5 @@ async function expectBackupFollows(lab: Lab, operator: Operator, clusterIds: rea
   const isFollowing = (): boolean =>
     recordsBelow(directory, DATABASES.nb.name).includes(write) && clusterIds.every((id) => followed().includes(id));
   await waitFor(isFollowing, { what: "the continuous backup to follow the rebuilt clusters", pauseMs });
-  assert.deepEqual(new Set(followed()), new Set(clusterIds), "the continuous backup has a file of the empty cluster");
+  return new Set(followed());
 }

@@ -119,6 +119,15 @@ async function loseNorthd(lab: Lab): Promise<void> {
   await operator.must("doctor");
 }
 
+async function protectWithoutRepairs({ operator }: Lab): Promise<void> {
+  operator.siteText += "keeper: { may: [] }\n";
+  await operator.must("protect", "--yes");
+}
+
+function allow({ operator }: Lab, settings: string): void {
+  operator.siteText = operator.siteText.replace("may: []", settings);
+}
+
 export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
   ...Object.fromEntries([1, 2, 3].flatMap((count) => [losing(count, "wiped"), losing(count, "reinstalled")])),
   "kolla-protected": {
@@ -127,7 +136,7 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
     ...ON_KOLLA,
     async damage(lab) {
       await stopRelays(lab);
-      await lab.operator.must("protect", "--yes");
+      await protectWithoutRepairs(lab);
       await replaceLikeKolla(lab, lab.member("m3"));
       await mustBeGuarded(lab);
       const wiped = lab.members.slice(1);
@@ -138,7 +147,7 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
       }
     },
     async act(lab) {
-      lab.operator.siteText += "keeper: { may: [start, contain, rebuild], evidenceSeconds: 10 }\n";
+      allow(lab, "may: [start, contain, rebuild], evidenceSeconds: 10");
       await expectHealing(lab, lab.operator, /done: \(rebuild\).* idle/s);
       await lab.operator.must("doctor");
     },
@@ -148,11 +157,11 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
     ...ON_KOLLA,
     async damage(lab) {
       await loseNorthd(lab);
-      await lab.operator.must("protect", "--yes");
+      await protectWithoutRepairs(lab);
       await stopEverywhere(lab, ...UNITS.filter((name) => name !== unitOf(RELAY)));
     },
     async act(lab) {
-      lab.operator.siteText += "keeper: { may: [start], evidenceSeconds: 5 }\n";
+      allow(lab, "may: [start], evidenceSeconds: 5");
       await expectHealing(lab, lab.operator, /done: \(start\).* idle/s);
       await expectNorthdEverywhere(lab);
     },

@@ -54,7 +54,7 @@ async function install({ operator }: Lab, s3: S3Server): Promise<void> {
   // The endpoint uses plain HTTP, so this proxy is never contacted.
   const lines = [...assignments(s3.env), "HTTPS_PROXY=http://127.0.0.1:1"];
   writeFileSync(host.path(KEY_FILE), `\uFEFF${lines.join("\r\n")}\r\n`, { mode: 0o600, encoding: "utf16le" });
-  const plan = await operator.must("protect", "--continuous", "--yes", "--json");
+  const plan = await operator.must("protect", "--yes", "--json");
   assert.match(await s3.curl(s3.bucket), /<Key>site\/OVN_Northbound-/, "the first backup was not uploaded");
   assert.match(await operator.must("backup", "list", `s3://${s3.bucket}/site`), /Northbound/);
 

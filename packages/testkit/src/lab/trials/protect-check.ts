@@ -1,6 +1,5 @@
 /** `ovnha protect --check` on a site whose services run on m1, from m1 and from other machines. */
 import assert from "node:assert/strict";
-import { appendFileSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
 import { type JsonReport, names, partOf, reportOf } from "../json-report.ts";
 import type { Lab } from "../lab.ts";
@@ -37,13 +36,10 @@ export async function mustBeGuarded({ operator, members }: Lab, ...parts: readon
 export async function loseProtection(lab: Lab): Promise<void> {
   const { operator, colleague } = lab;
   const [m1, m2] = [lab.member("m1"), lab.member("m2")];
-  await untilCheck(
-    operator,
-    0,
-    ({ warnings, repair }) => names(warnings, "backups-on-member") && repair?.wouldRestore === false,
-  );
-  appendFileSync(m1.path("etc/ovnha/site.yaml"), "keeper: { may: [contain, rebuild, restore] }\n");
-  assert.equal(reportOf({ stdout: await m1.run("ovnha", ...CHECK) }).repair?.wouldRestore, true);
+  await untilCheck(operator, 0, ({ state, warnings }) => state === "protected" && names(warnings, "backups-on-member"));
+  await m1.run("sed", "-i", "s/\\[heal]/[]/", "/etc/ovnha/site.yaml");
+  assert.equal(reportOf({ stdout: await m1.run("ovnha", ...CHECK) }).state, "partial");
+  await m1.run("sed", "-i", "s/may: \\[]/may: [heal]/", "/etc/ovnha/site.yaml");
 
   // With this site file, the services' host is not a member.
   await colleague.host.powerOn();

@@ -8,7 +8,13 @@ import { followSteps, LIMIT_S } from "../operator.ts";
 import type { Trial } from "./trial.ts";
 
 const PROGRAM = "/usr/local/lib/ovnha/ovnha.mjs";
-const SERVICES = ["ovnha-keep", "ovnha-backup.timer", "ovnha-rehearse.timer", "ovnha-metrics"];
+const SERVICES = [
+  "ovnha-keep",
+  "ovnha-backup.timer",
+  "ovnha-continuous-backup",
+  "ovnha-rehearse.timer",
+  "ovnha-metrics",
+];
 
 /** Lists every file and link of `protect` on a host, with the hash of its content. */
 export function installedFiles(host: Host): Promise<string> {

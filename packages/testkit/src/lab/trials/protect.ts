@@ -17,17 +17,16 @@ import type { Trial } from "./trial.ts";
 const PROTECT = ["protect", "--yes"];
 const UNDO = ["protect", "--undo", "--yes"];
 const GUARD = "etc/systemd/system/ovnha-check-dirs@.service";
-/** For a keeper that collects a minute of evidence on a busy machine. */
+/** For a keeper on a busy machine. */
 const PATIENCE_MS = 360_000;
 /** When the last member of a lab has booted. */
 const boots = new WeakMap<Lab, number>();
 
 function healing(...wiped: readonly string[]): Trial {
   return {
-    about: `after protect, a power cut wipes ${wiped.join(" and ")}, clients write, and no command is typed`,
+    about: `after a bare protect, a power cut wipes ${wiped.join(" and ")}, clients write, and no command is typed`,
     losesNoPacket: true,
     async damage(lab) {
-      lab.operator.siteText += "keeper: { may: [contain, rebuild], evidenceSeconds: 60 }\n";
       await lab.operator.must(...PROTECT);
       lab.note(`the power is cut; without their files: ${wiped.join(", ")}`);
       await Promise.all([lab.operator.host, ...lab.members].map((host) => host.powerOff()));
@@ -154,15 +153,14 @@ async function refusals(lab: Lab): Promise<void> {
   await expectNothingInstalled(lab);
 }
 
-/** The first attempt fails, and must leave no unit. Once the unit is installed, protect looks after it without the flag. */
+/** The first attempt fails, and must leave no unit. Once the unit is installed, protect looks after it. */
 async function addContinuousBackup(lab: Lab): Promise<void> {
   const { host } = lab.operator;
   const unit = "ovnha-continuous-backup.service";
-  const command = [...PROTECT, "--continuous"];
-  await breaking(host, unit, () => ends(lab, command, 3, "TOOL_FAILED", unit));
+  await breaking(host, unit, () => ends(lab, PROTECT, 3, "TOOL_FAILED", unit));
   assert(!existsSync(host.path(`etc/systemd/system/${unit}`)), "a continuous backup that cannot run was left");
   await ends(lab, ["doctor"], 0, "ovnha protect --continuous");
-  await ends(lab, command, 0, unit);
+  await ends(lab, PROTECT, 0, unit);
   await host.run("systemctl", "stop", unit);
   await ends(lab, PROTECT, 0, unit);
   const scrape = 'fetch("http://127.0.0.1:9476/metrics").then((reply) => reply.text()).then(console.log)';
@@ -175,7 +173,7 @@ async function lifeCycle(lab: Lab): Promise<void> {
   const { operator } = lab;
   operator.siteText = operator.siteText.replace(/^backups: .*\n/m, "");
   const [site, before] = [operator.siteText, await processes(lab)];
-  assert.equal((await unprotected(lab)).length, 4);
+  assert.equal((await unprotected(lab)).length, 3);
   await refusals(lab);
 
   const m2 = lab.member("m2");
@@ -188,16 +186,17 @@ async function lifeCycle(lab: Lab): Promise<void> {
   assert.equal((await unprotected(lab))[0], `no-guard ${unarmed}`);
   const killed = await operator.ovnha(PROTECT, { at: ({ number }) => number === 2, make: () => operator.kill() });
   assert(killed.isInterrupted);
-  await ends(lab, PROTECT, 0, "keeper-rights");
-  await mustBeIdle(lab, PROTECT);
-  assert.deepEqual(await unprotected(lab), ["keeper-rights"]);
-  await operator.host.run("systemctl", "start", "ovnha-rehearse.service");
   await addContinuousBackup(lab);
+  await mustBeIdle(lab, PROTECT);
+  assert.deepEqual(await unprotected(lab), []);
+  await operator.host.run("systemctl", "start", "ovnha-rehearse.service");
 
   await withOldNode(m2, async () => {
     await m2.run("systemctl", "start", "ovn-ovsdb-server-nb");
     assert.equal((await unprotected(lab))[0], "no-guard m2");
   });
+  await ends(lab, ["protect", "--check"], 1, "m2 crashed");
+  await ends(lab, PROTECT, 0, "m2");
 
   const written = readFileSync(m2.path(GUARD));
   appendFileSync(m2.path(GUARD), "# mine\n");
@@ -237,7 +236,7 @@ async function onMember(lab: Lab): Promise<void> {
   };
   await run("ovnha", "init", "/etc/ovnha/site.yaml", "--ssh", `root@${m1.address}`);
   await ends(lab, ["protect", "--check"], 1);
-  await run("ovnha", ...PROTECT, "--continuous");
+  await run("ovnha", ...PROTECT);
   await loseProtection(lab);
   const keeper = (): Promise<string> => m1.run("systemctl", "show", "-P", "MainPID", "ovnha-keep");
   const first = await keeper();
@@ -261,6 +260,7 @@ export const PROTECT_TRIALS: Readonly<Record<string, Trial>> = {
   "protected-unequal": {
     about: "after protect, m1 loses both files and m2 its Southbound, so one plan gives m1 a new identity twice",
     async damage(lab) {
+      lab.operator.siteText += "keeper: { may: [] }\n";
       await lab.operator.must(...PROTECT);
       await lab.server("m2", "sb").service("stop");
       rmSync(lab.member("m2").path("var/lib/ovn/ovnsb_db.db"));

@@ -25,7 +25,7 @@ export const REPLACE_MASTERS: Trial = {
   async damage(lab) {
     const { operator, colleague } = lab;
     operator.siteText += `keeper: { may: ${ALLOWED_ACTIONS}, evidenceSeconds: ${SHORT_EVIDENCE_S} }\n`;
-    await operator.must("protect", "--continuous", "--yes");
+    await operator.must("protect", "--yes");
     const [m4, m5, m6] = [await installHost(lab, "m4"), await installHost(lab, "m5"), await installHost(lab, "m6")];
     await lab.configure([...lab.members, m4, m5, m6]);
     for (const host of lab.members) await runBlock(operator, "restart", host);

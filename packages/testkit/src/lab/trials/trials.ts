@@ -18,7 +18,7 @@ import { KEEPER_TRIALS } from "./keeper.ts";
 import { KEEPER_ERASE_TRIALS } from "./keeper-erase.ts";
 import { KEEPER_NORTHD_TRIALS } from "./keeper-northd.ts";
 import { KEEPER_RESCUE } from "./keeper-rescue.ts";
-import { KEEPER_RESTORE } from "./keeper-restore.ts";
+import { KEEPER_RESTORE_TRIALS } from "./keeper-restore.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { MISLED_STANDBY_TRIALS } from "./misled-standby.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
@@ -72,7 +72,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KEEPER_TRIALS,
   ...KEEPER_NORTHD_TRIALS,
   "keeper-rescues": KEEPER_RESCUE,
-  "keeper-restores": KEEPER_RESTORE,
+  ...KEEPER_RESTORE_TRIALS,
   "replace-masters": REPLACE_MASTERS,
   offsite: OFFSITE,
   ...BINARY_TRIALS,
