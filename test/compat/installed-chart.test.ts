@@ -8,9 +8,8 @@ import { DEPLOY, objectsOf } from "../../packages/cli/test/deploy/files.ts";
 import { parseSite } from "../../packages/cluster/src/site/parse.ts";
 import { parseChartDeployment } from "../../packages/cluster/src/reach/kubernetes/chart-volumes.ts";
 import { dialerOf } from "../../packages/cluster/src/reach/edge/dialer.ts";
+import { judgeDiskGuard, parseGuardedPods } from "../../packages/cluster/src/reach/kubernetes/guard-proof.ts";
 import { expectsContinuousBackup } from "../../packages/operations/src/examine/edge/backups.ts";
-import { parsePods } from "../../packages/operations/src/protect/check/kubernetes.ts";
-import { podGuardStatus } from "../../packages/operations/src/protect/check/pod-guard.ts";
 import { fetchPrograms, isFetched } from "../../packages/testkit/src/kubernetes/programs.ts";
 import { FIXTURES } from "./baseline.ts";
 import { commandsOf } from "./command-lines.ts";
@@ -114,14 +113,18 @@ describe("the disk guard of 87d4015", () => {
   const [patch] = stored("guard-patch.yaml");
   const installed = stored("manifests.yaml");
 
-  test("is reported as working", () => {
+  test("is reported as working once its pods have restarted with today's script", () => {
     const metadata = { name: "ovn-central-0", labels: { app: "ovn-central" } };
-    const pods = parsePods([{ metadata, spec: patch.spec.template.spec, status: { phase: "Running" } }]);
+    const own = { image: "kube-ovn:v1.17.6", command: ["bash", "/kube-ovn/start-db.sh"] };
+    const containers = [{ ...own, ...patch.spec.template.spec.containers[0] }];
+    const pods = parseGuardedPods([{ metadata, spec: { containers }, status: { phase: "Running" } }]);
     const configMaps = [...installed.filter(({ kind }) => kind === "ConfigMap"), record];
-    expect(podGuardStatus(pods, configMaps, 1)).toMatchObject({ state: "working" });
+    const kindWith = (hasProof: boolean) =>
+      judgeDiskGuard(configMaps, pods, new Map([[metadata.name, hasProof]]))?.kind;
+    expect([kindWith(false), kindWith(true)]).toEqual(["unguarded", "proven"]);
   });
 
-  test("needs no new patch, which would restart the members", () => {
+  test("needs no new patch", () => {
     expect(objectsOf(readFileSync(join(DEPLOY, "chart/disk-guard.patch.yaml"), "utf8"))).toEqual([patch]);
   });
 
@@ -130,7 +133,7 @@ describe("the disk guard of 87d4015", () => {
     for (const [name, text] of Object.entries<string>(record.data)) writeFileSync(join(volume, name), text);
     copyFileSync(join(DEPLOY, "chart/disk-guard.sh"), join(volume, "disk-guard.sh"));
     writeFileSync(join(volume, "start-db.sh"), "echo started");
-    const master = { NODE_IPS: "127.0.0.1", POD_IP: "127.0.0.1", OVN_DBDIR: databases };
+    const master = { NODE_IPS: "127.0.0.1", POD_IP: "127.0.0.1", OVN_DBDIR: databases, OVN_RUNDIR: databases };
     const child = spawn("bash", [join(volume, "start-db.sh")], {
       env: { PATH: process.env["PATH"], BASH_ENV: join(volume, "disk-guard.sh"), ...master },
       stdio: ["ignore", "pipe", "ignore"],

@@ -103,7 +103,9 @@ export {
   readWorkloadUid,
 } from "./reach/kubernetes/edge/obstacles.ts";
 export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
+export { readDiskGuard } from "./reach/kubernetes/edge/read-disk-guard.ts";
 export { readNodeAddresses } from "./reach/kubernetes/edge/read-masters.ts";
+export type { DiskGuardState } from "./reach/kubernetes/guard-proof.ts";
 export { signHolds } from "./reach/kubernetes/holds.ts";
 export { ownPortOf, portOf } from "./site/client-remote.ts";
 export { siteFiles } from "./site/edge/load.ts";

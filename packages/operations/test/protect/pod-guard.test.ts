@@ -1,3 +1,4 @@
+import type { DiskGuardState } from "@ovnha/cluster/internal";
 import { expect, test } from "vitest";
 import { parsePods } from "../../src/protect/check/kubernetes.ts";
 import { mayBeInstalling, podGuardStatus } from "../../src/protect/check/pod-guard.ts";
@@ -15,17 +16,16 @@ function pods(patched: number) {
   );
 }
 
-test.each([
-  ["is complete", 3, [GUARD, RECORD], "working"],
-  ["was never installed", 0, [], undefined],
-  ["was turned off", 3, [RECORD], undefined],
-  ["has lost its patch", 0, [GUARD, RECORD], "failing"],
-  ["is in only two pods", 2, [GUARD, RECORD], "failing"],
-  ["has lost its record", 3, [GUARD], "failing"],
+test.each<[string, number, DiskGuardState | Error | undefined, string | undefined]>([
+  ["is proven", 3, { kind: "proven", proven: 3, silent: [] }, "working"],
+  ["is not proven in a pod that does not answer", 3, { kind: "proven", proven: 2, silent: ["a"] }, "unknown"],
+  ["was turned off", 3, undefined, undefined],
+  ["has not run", 3, { kind: "unguarded", reason: "no proof" }, "failing"],
+  ["is in an untested version", 3, { kind: "unverified", reason: "untested" }, "unknown"],
   ["cannot be read", 3, new Error("forbidden"), "unknown"],
   ["cannot be read, and is in no pod", 0, new Error("forbidden"), undefined],
-])("the status of a guard that %s", (_about, patched, configMaps, state) => {
-  expect(podGuardStatus(pods(patched), configMaps, 3)?.state).toBe(state);
+])("the status of a guard that %s", (_about, patched, guard, state) => {
+  expect(podGuardStatus(pods(patched), guard, 3)?.state).toBe(state);
 });
 
 test("a guard counts as being installed only in the first minutes of its script", () => {

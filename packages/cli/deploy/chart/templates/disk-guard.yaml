@@ -23,8 +23,9 @@ metadata:
 rules:
   - { apiGroups: [apps], resources: [deployments], resourceNames: [ovn-central], verbs: [get, list, watch, patch] }
   - { apiGroups: [""], resources: [configmaps], verbs: [create] }
-  - { apiGroups: [""], resources: [configmaps], resourceNames: [ovnha-disk-guard-record], verbs: [get, delete] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [ovnha-disk-guard-record], verbs: [get, patch, delete] }
   # For "ovnha restart --dry-run", which checks that it could restart a member, and that the pod would be admitted again.
+  # The Job also reads the proof that the guard has run in each pod.
   - { apiGroups: [""], resources: [pods], verbs: [get, list, create, delete] }
   - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
   {{- include "ovnha.workloads" . | nindent 2 }}
@@ -89,11 +90,27 @@ spec:
             - {{ .Files.Get "install-disk-guard.sh" | toJson }}
             - install-disk-guard
             - {{ quote .Release.Namespace }}
+            - {{ include "ovnha.guardRecord" . | fromYaml | toJson | quote }}
             - {{ .Files.Get "disk-guard.patch.yaml" | toJson }}
+            - {{ .Files.Get "disk-guard-split.patch.yaml" | toJson }}
           {{- $env := list (dict "name" "XDG_STATE_HOME" "value" "/tmp/state") }}
           {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "env" $env) | nindent 10 }}
           volumeMounts: [{ name: scratch, mountPath: /tmp }]
       volumes: [{ name: scratch, emptyDir: { sizeLimit: 1Gi } }]
+{{- end }}
+
+{{- /* The data of the guard's record. A blocked pod and "ovnha recover" learn from it where the backups are. */}}
+{{- define "ovnha.guardRecord" -}}
+initialized: This Kube-OVN has had databases, so ovnha's disk guard lets no master create empty ones.
+{{- if not (include "ovnha.backupDirectory" .) }}
+backup-claim: {{ include "ovnha.backupClaim" . | quote }}
+{{- else if include "ovnha.node" . }}
+backup-node: {{ include "ovnha.node" . | quote }}
+backup-path: {{ include "ovnha.backupDirectory" . | quote }}
+{{- end }}
+{{- with .Values.offsite }}
+backup-bucket: {{ quote . }}
+{{- end }}
 {{- end }}
 
 {{- define "ovnha.guardRightsHook" -}}

@@ -22,16 +22,24 @@ export type ChartDeployment = {
   /** The address of the off-site copy. */
   readonly offsite?: string | undefined;
   readonly volumes: readonly (Manifest & { readonly name: string })[];
-  readonly affinity?: unknown;
-  readonly nodeSelector?: unknown;
+  /** The node to which the chart's `hostPath.node` ties the pod. */
+  readonly node?: string | undefined;
   readonly securityContext?: Manifest | undefined;
 };
 
+const CHART_USER = { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000 };
+
+const affinitySchema = z.object({
+  nodeAffinity: z.object({
+    requiredDuringSchedulingIgnoredDuringExecution: z.object({
+      nodeSelectorTerms: z.tuple([z.object({ matchFields: z.tuple([z.object({ values: z.tuple([z.string()]) })]) })]),
+    }),
+  }),
+});
 const podSchema = z.object({
   volumes: z.array(z.looseObject({ name: z.string() })),
   containers: z.array(z.object({ name: z.string() })).default([]),
   affinity: z.unknown().optional(),
-  nodeSelector: z.unknown().optional(),
   securityContext: z.looseObject({}).optional(),
 });
 const deploymentSchema = z.object({
@@ -43,18 +51,46 @@ const deploymentSchema = z.object({
 export function parseChartDeployment(object: unknown): ChartDeployment | undefined {
   const { data } = deploymentSchema.safeParse(object);
   if (!data?.spec.template.spec.volumes.some(({ name }) => name === "backups")) return undefined;
-  const { containers, ...pod } = data.spec.template.spec;
+  const { containers, affinity, ...pod } = data.spec.template.spec;
   const hasContinuousBackup = containers.some(({ name }) => name === "continuous-backup");
   const { uid, annotations } = data.metadata;
-  return { uid, hasContinuousBackup, offsite: annotations?.["ovnha.io/offsite"], ...pod };
+  const required = affinitySchema.safeParse(affinity).data?.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution;
+  const node = required?.nodeSelectorTerms[0].matchFields[0].values[0];
+  return { uid, node, hasContinuousBackup, offsite: annotations?.["ovnha.io/offsite"], ...pod };
+}
+
+const recordSchema = z.object({
+  metadata: z.object({ uid: z.string().regex(/^[\w-]+$/) }),
+  data: z.record(z.string(), z.string()),
+});
+
+/**
+ * Parses the disk guard's record, which says where the backups are after the Deployment is gone. It has no volume if the backups
+ * stayed behind on whichever node ran the pod. Returns undefined for a record of version 0.6, which names no place.
+ */
+export function parseGuardRecord(object: unknown): ChartDeployment | undefined {
+  const record = recordSchema.safeParse(object).data;
+  if (record === undefined) return undefined;
+  const { "backup-node": node, "backup-path": path, "backup-claim": claimName, "backup-bucket": offsite } = record.data;
+  const onClaim = claimName === undefined ? undefined : { persistentVolumeClaim: { claimName } };
+  const source = node !== undefined && path !== undefined ? { hostPath: { path, type: "DirectoryOrCreate" } } : onClaim;
+  if (source === undefined && offsite === undefined) return undefined;
+  const volumes = source === undefined ? [] : [{ name: "backups", ...source }];
+  return { uid: record.metadata.uid, hasContinuousBackup: false, offsite, volumes, node, securityContext: CHART_USER };
+}
+
+/** Returns whether the backups are in a directory of whichever node runs the pod, so that only a placed pod shows where. */
+export function isOnUnknownNode({ node, volumes }: ChartDeployment): boolean {
+  return node === undefined && volumes.some((volume) => volume.name === "backups" && "hostPath" in volume);
 }
 
 /**
  * Returns the spec of a pod that mounts the chart's volumes read-only, as the chart's user. It uses Kube-OVN's image, because a
- * missing ovnha image may be why the keeper is down. Without `node`, the scheduler places it as it would place the keeper.
+ * missing ovnha image may be why the keeper is down. Without `node`, the scheduler places it where its claims can be mounted. It
+ * lacks the keeper's node selector, which may be why that pod has no node.
  */
 export function backupReaderOf(chart: ChartDeployment, central: Workload, node: string | undefined): Manifest {
-  const { affinity, nodeSelector, securityContext } = chart;
+  const { securityContext } = chart;
   const volumes = chart.volumes.filter(({ name }) => name === "backups" || name === "state");
   const container = {
     command: ["sh", "-c", WHILE_USED],
@@ -63,8 +99,6 @@ export function backupReaderOf(chart: ChartDeployment, central: Workload, node: 
   };
   return {
     ...podOnNode(central, node ?? "", container),
-    affinity,
-    nodeSelector,
     securityContext,
     restartPolicy: "Never",
     volumes,

@@ -7,12 +7,13 @@ export const DISK_GUARD = "ovnha-disk-guard";
 /** The ConfigMap which records that this installation has had databases. Without it, the guard blocks nothing. */
 export const DISK_GUARD_RECORD = "ovnha-disk-guard-record";
 
-/** What `kubectl get` is asked for. The guard works if both exist, and the pods have the volume. */
+/** What `kubectl get` is asked for. The guard blocks nothing unless both exist. */
 export const DISK_GUARD_OBJECTS: readonly string[] = [`configmap/${DISK_GUARD}`, `configmap/${DISK_GUARD_RECORD}`];
 
 /** An admission is valid for this long around its time, so that a wrong clock cannot extend it. disk-guard.sh has the same limit. */
 export const ADMISSION_MS: number = 60 * 60_000;
 
+const admissionTime = z.iso.datetime({ offset: true });
 const configMapSchema = z.object({
   metadata: z.object({ name: z.string() }),
   data: z.record(z.string(), z.string()).default({}),
@@ -32,5 +33,8 @@ export function admissionPatch(databases: readonly DatabaseKey[], nowMs: number)
 /** Returns the databases whose admission has not expired. `configMaps` are the guard's. */
 export function admittedIn(configMaps: readonly unknown[], nowMs: number): DatabaseKey[] {
   const record = configMapData(configMaps, DISK_GUARD_RECORD);
-  return DATABASE_KEYS.filter((key) => Math.abs(nowMs - Date.parse(record?.[`admit-${key}`] ?? "")) < ADMISSION_MS);
+  return DATABASE_KEYS.filter((key) => {
+    const time = admissionTime.safeParse(record?.[`admit-${key}`]).data;
+    return time !== undefined && Math.abs(nowMs - Date.parse(time)) < ADMISSION_MS;
+  });
 }

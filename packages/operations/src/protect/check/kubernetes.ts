@@ -58,13 +58,6 @@ const budgetSchema = z.object({
   spec: z.object({ minAvailable: z.unknown() }),
 });
 const gateSchema = z.object({ kind: z.literal("Deployment"), metadata: z.object({ name: z.literal("ovnha-gate") }) });
-const affinitySchema = z.object({
-  nodeAffinity: z.object({
-    requiredDuringSchedulingIgnoredDuringExecution: z.object({
-      nodeSelectorTerms: z.tuple([z.object({ matchFields: z.tuple([z.object({ values: z.tuple([z.string()]) })]) })]),
-    }),
-  }),
-});
 
 function matching<T>(schema: z.ZodType<T>, objects: readonly unknown[]): T[] {
   return objects.map((object) => schema.safeParse(object).data).filter((data) => data !== undefined);
@@ -85,12 +78,6 @@ export function parsePods(objects: readonly unknown[]): Pod[] {
     volumes: spec.volumes.map(({ name }) => name),
     statuses: [...status.initContainerStatuses, ...status.containerStatuses],
   }));
-}
-
-/** Returns the node to which the chart's `hostPath.node` ties a pod. */
-export function pinnedNode(affinity: unknown): string | undefined {
-  const required = affinitySchema.safeParse(affinity).data?.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution;
-  return required?.nodeSelectorTerms[0].matchFields[0].values[0];
 }
 
 /** Returns why the node of ovnha's pod cannot run it. The pod itself stays Running for a while after its node is gone. */

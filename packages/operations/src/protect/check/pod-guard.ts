@@ -1,5 +1,6 @@
 /** Whether the ovn-central pods have a disk guard: that of the chart, or the init container of check-dirs.patch.yaml. */
-import { DISK_GUARD, DISK_GUARD_RECORD } from "@ovnha/cluster/internal";
+import { plural } from "@ovnha/client/util/plural";
+import { DISK_GUARD, type DiskGuardState } from "@ovnha/cluster/internal";
 import { z } from "zod";
 import { failing, type Status, unknown, working } from "./facts.ts";
 import type { Pod } from "./kubernetes.ts";
@@ -21,27 +22,26 @@ export function mayBeInstalling(configMaps: readonly unknown[] | Error, nowMs: n
   });
 }
 
-/** Returns undefined if no guard is set up. `configMaps` are those of the guard's ConfigMaps that exist. */
+/** Returns undefined if no guard is set up. `chart` is the state of the chart's guard, or why its ConfigMaps could not be read. */
 export function podGuardStatus(
   pods: readonly Pod[],
-  configMaps: readonly unknown[] | Error,
+  chart: DiskGuardState | Error | undefined,
   members: number,
 ): Status | undefined {
   const central = pods.filter(({ app }) => app === "ovn-central");
-  return chartGuardStatus(central, configMaps) ?? initContainerStatus(central, members);
+  return chartGuardStatus(central, chart) ?? initContainerStatus(central, members);
 }
 
-/** The patch stays after the guard is turned off, and does nothing then. */
-function chartGuardStatus(pods: readonly Pod[], configMaps: readonly unknown[] | Error): Status | undefined {
-  const patched = pods.filter(({ volumes }) => volumes.includes(DISK_GUARD)).length;
-  if (configMaps instanceof Error) return patched === 0 ? undefined : unknown(configMaps.message);
-  const names = configMaps.map((object) => configMapSchema.safeParse(object).data?.metadata.name);
-  if (!names.includes(DISK_GUARD)) return undefined;
-  if (patched === 0 || patched < pods.length)
-    return failing(`Only ${patched} of ${pods.length} ovn-central pods have the disk guard. ${REINSTALL}`);
-  if (!names.includes(DISK_GUARD_RECORD))
-    return failing(`The ConfigMap ${DISK_GUARD_RECORD} is missing, so the disk guard blocks nothing. ${REINSTALL}`);
-  return working(`in ${patched} pods`);
+function chartGuardStatus(pods: readonly Pod[], state: DiskGuardState | Error | undefined): Status | undefined {
+  if (state === undefined) return undefined;
+  if (state instanceof Error)
+    return pods.some(({ volumes }) => volumes.includes(DISK_GUARD)) ? unknown(state.message) : undefined;
+  if (state.kind !== "proven")
+    return state.kind === "unguarded"
+      ? failing(`Unguarded: ${state.reason}. ${REINSTALL}`)
+      : unknown(`Unverified: ${state.reason}.`);
+  if (state.silent.length > 0) return unknown(`Unverified in ${state.silent.join(", ")}, which did not answer.`);
+  return working(`in ${plural(state.proven, "pod")}`);
 }
 
 function initContainerStatus(pods: readonly Pod[], members: number): Status | undefined {

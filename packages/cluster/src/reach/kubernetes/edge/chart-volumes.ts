@@ -10,13 +10,17 @@ import {
   backupReaderOf,
   type ChartDeployment,
   type ChartPaths,
+  isOnUnknownNode,
   KEEPER_PATHS,
   parseChartDeployment,
+  parseGuardRecord,
   READER_PATHS,
 } from "../chart-volumes.ts";
+import { DISK_GUARD_RECORD } from "../disk-guard.ts";
 import { clusterOf } from "../live-site.ts";
 import { FilePodRunner } from "./file-pod-runner.ts";
 import { kubectlGet } from "./kubectl-get.ts";
+import { hasGuardVolume } from "./read-disk-guard.ts";
 import { readWorkloads } from "./read-workloads.ts";
 
 /** A recovery waits for both, so a node that is off or a volume that does not attach must not delay it for long. */
@@ -37,12 +41,12 @@ const podSchema = z.object({
 
 /**
  * Returns a runner in the keeper's container or, if that does not answer, in a temporary pod with the same volumes.
- * Returns undefined if the site is not Kube-OVN, or the chart is not installed.
+ * Returns undefined if the site is not Kube-OVN, or neither the chart's Deployment nor the disk guard's record names a volume.
  * @throws RunnerError if the volumes cannot be reached.
  */
 export async function reachChartVolumes(site: Site, signal?: AbortSignal): Promise<ChartVolumes | undefined> {
   const found = await findChart(site, signal);
-  if (found === undefined) return undefined;
+  if (found === undefined || found.chart.volumes.length === 0) return undefined;
   const { at, chart } = found;
   const pods = await kubectlGet(at, ["pods", "--selector=app=ovnha"], signal);
   const placed = pods.flatMap((each) => podSchema.safeParse(each).data ?? []);
@@ -54,7 +58,10 @@ export async function reachChartVolumes(site: Site, signal?: AbortSignal): Promi
     if (answer?.exitCode === 0) return { uid: chart.uid, runner, ...KEEPER_PATHS };
   }
   // A ReadWriteOnce volume may still be attached to the node of the keeper's pod.
-  const runner = await startReader({ ...at, node: pod?.spec.nodeName }, chart, signal);
+  const node = chart.node ?? pod?.spec.nodeName;
+  if (node === undefined && isOnUnknownNode(chart))
+    throw new RunnerError("UNREACHABLE", "the ovnha pod has no node, and the backups are on the node that last ran it");
+  const runner = await startReader({ ...at, node }, chart, signal);
   return { uid: chart.uid, runner, ...READER_PATHS };
 }
 
@@ -71,8 +78,19 @@ async function findChart(site: Site, signal: AbortSignal | undefined): Promise<I
   const { kind, namespace, context, kubeconfig, kubectl } = member;
   const at: PodSpec = { kind, namespace, context, kubeconfig, kubectl };
   const [deployment] = await kubectlGet(at, ["deployment/ovnha", "--ignore-not-found"], signal);
-  const chart = parseChartDeployment(deployment);
+  const chart = parseChartDeployment(deployment) ?? parseGuardRecord(await readGuardRecord(at, signal));
   return chart && { at, chart };
+}
+
+/** A user of a site that never had the guard needs no permission to read its record. */
+async function readGuardRecord(at: PodSpec, signal: AbortSignal | undefined): Promise<unknown> {
+  try {
+    return (await kubectlGet(at, [`configmap/${DISK_GUARD_RECORD}`, "--ignore-not-found"], signal))[0];
+  } catch (error) {
+    const workloads = await readWorkloads(at, signal);
+    if (workloads !== undefined && hasGuardVolume(workloads.central)) throw error;
+    return undefined;
+  }
 }
 
 async function startReader(at: PodSpec, chart: ChartDeployment, signal: AbortSignal | undefined): Promise<Runner> {

@@ -5,18 +5,17 @@ import { runnerOf } from "../../edge/runners.ts";
 import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
 import type { PlatformState, Site } from "../../../site/site.ts";
 import { repairObjects } from "../admission.ts";
-import { admittedIn, DISK_GUARD, DISK_GUARD_OBJECTS } from "../disk-guard.ts";
 import { FREEZE, HOLD } from "../holds.ts";
 import { unsafeLeaderChecker } from "../leader-checker.ts";
 import { clusterOf, liveSite, type PlacedPod } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
 import { lackText, roleText, TO_REPAIR } from "../rights.ts";
-import type { Workload } from "../workloads.ts";
 import { rejectionOf } from "./dry-run.ts";
 import { hasFileJobs } from "./file-pod-runner.ts";
-import { kubectlGet, skipUnreadable } from "./kubectl-get.ts";
+import { kubectlGet } from "./kubectl-get.ts";
 import { missingRights } from "./missing-rights.ts";
 import { hostedSite, withFilesOfStoppedPods } from "./on-volumes.ts";
+import { readGuardOfPlatform } from "./read-disk-guard.ts";
 import { readMasters } from "./read-masters.ts";
 import { readWorkloads } from "./read-workloads.ts";
 
@@ -98,28 +97,18 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
     onNote?.(
       `${workloads.controller.name} is scaled to 0. ovnha will scale it back up only if it has a record of scaling it down`,
     );
-  const [masters, guard] = await Promise.all([
-    readMasters(at, workloads, listed, signal),
-    readDiskGuard(at, workloads.central, signal),
+  const withFilePods = async (): Promise<[live: Site, podRejection: string | undefined]> => {
+    const live = liveSite(site, at, workloads, pods, await readMasters(at, workloads, listed, signal));
+    const rejection = await dryRun(live, hasFileJobs());
+    // A quota may have room for the first pod only.
+    const hasFailed = rejection === undefined && !(await startFilePods(live, signal));
+    return [live, hasFailed ? await dryRun(live) : rejection];
+  };
+  const [[live, podRejection], guard] = await Promise.all([
+    withFilePods(),
+    readGuardOfPlatform(at, workloads.central, listed, signal),
   ]);
-  const live = liveSite(site, at, workloads, pods, masters);
-  let podRejection = await dryRun(live, hasFileJobs());
-  // A quota may have room for the first pod only.
-  if (podRejection === undefined && !(await startFilePods(live, signal))) podRejection = await dryRun(live);
   return withObstacles(live, { leaderChecker, podRejection, ...guard });
-}
-
-/** Returns whether the chart's disk guard is known to work. */
-async function readDiskGuard(
-  at: Cluster,
-  { podSpec }: Workload,
-  signal: AbortSignal | undefined,
-): Promise<Partial<PlatformState>> {
-  if (podSpec.volumes?.some(({ name }) => name === DISK_GUARD) !== true) return {};
-  const found = await kubectlGet(at, [...DISK_GUARD_OBJECTS, "--ignore-not-found"], signal).catch(skipUnreadable);
-  return found?.length === DISK_GUARD_OBJECTS.length
-    ? { hasDiskGuard: true, admitted: admittedIn(found, Date.now()) }
-    : {};
 }
 
 /** Records the obstacles in the site, and removes rejected file pods so that no command waits for them. */

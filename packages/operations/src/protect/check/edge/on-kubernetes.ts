@@ -5,12 +5,13 @@ import {
   kubectlGet,
   type PodSpec,
   parseChartDeployment,
+  readDiskGuard,
   runnerOf,
 } from "@ovnha/cluster/internal";
 import { localRunner } from "@ovnha/runner";
 import { mayDo } from "../../../keeper/limits.ts";
 import { type FoundServices, type Installation, type Status, servicesNotFound, unknown } from "../facts.ts";
-import { containerStatus, gateStatus, nodeFault, type Pod, parsePods, pinnedNode } from "../kubernetes.ts";
+import { containerStatus, gateStatus, nodeFault, type Pod, parsePods } from "../kubernetes.ts";
 import { scheduleStatus } from "../kubernetes.ts";
 import { mayBeInstalling, podGuardStatus } from "../pod-guard.ts";
 import { readThisMachine, type Search } from "./on-hosts.ts";
@@ -30,11 +31,8 @@ export async function findOnKubernetes(search: Search, survey: ChartSurvey): Pro
   const local = async (isHere: boolean): Promise<Installation[]> => (isHere ? [await readThisMachine(search)] : []);
   if (isAbsent) return { installations: await local(hasDecided || site.backups !== undefined), others: {} };
 
-  const [pods, objects, configMaps] = await Promise.all([
-    kubectlGet(at, ["pods", "--selector=app in (ovnha,ovnha-gate,ovn-central)"], signal).then(
-      parsePods,
-      cannotRead("the pods"),
-    ),
+  const [listed, objects, configMaps] = await Promise.all([
+    kubectlGet(at, ["pods", "--selector=app in (ovnha,ovnha-gate,ovn-central)"], signal).catch(cannotRead("the pods")),
     kubectlGet(at, [...OBJECTS, "--ignore-not-found"], signal).catch(cannotRead("the backup schedule and the gate")),
     kubectlGet(at, [...DISK_GUARD_OBJECTS, "--ignore-not-found"], signal).catch(
       cannotRead("the disk guard's ConfigMaps"),
@@ -47,13 +45,15 @@ export async function findOnKubernetes(search: Search, survey: ChartSurvey): Pro
       others: { ...others, gate: others.keeper, "disk-guards": others.keeper },
     };
   };
-  if (pods instanceof Error) return notFound(pods);
+  if (listed instanceof Error) return notFound(listed);
+  const pods = parsePods(listed);
   const pod = pods.find(({ app }) => app === "ovnha");
   // The service account of an older chart may list pods, but not read its own Deployment.
   if (pod === undefined && deployments instanceof Error) return notFound(deployments);
   const chart = await readChart(search, survey, pod, scheduleStatus(objects));
   const members = site.members.length;
-  const guards = podGuardStatus(pods, configMaps, members);
+  const guard = configMaps instanceof Error ? configMaps : await readDiskGuard(at, configMaps, listed, signal);
+  const guards = podGuardStatus(pods, guard, members);
   const isEarly = search.isQuick && guards?.state === "failing" && mayBeInstalling(configMaps, Date.now());
   return {
     installations: [chart, ...(await local(hasDecided && !isInPod(search)))],
@@ -74,7 +74,7 @@ async function readChart(
 ): Promise<Installation> {
   const { site, isQuick, signal } = search;
   const chart = deployments instanceof Error ? undefined : parseChartDeployment(deployments[0]);
-  const pinned = pinnedNode(chart?.affinity);
+  const pinned = chart?.node;
   const node = pod?.node ?? pinned;
   const host = node ?? "its node";
   const statusOf = (container: string): Status => containerStatus("ovnha", pod, container);
