@@ -2,7 +2,7 @@
 import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { DATABASES } from "../lab/server.ts";
 import { NAMESPACE } from "./api.ts";
-import { helm, keeperLog } from "./chart.ts";
+import { helm, keeperLog, ONLY_PROPOSES } from "./chart.ts";
 import { emptyCniFolders, powerCut } from "./damage.ts";
 import { fetchPackage, IMAGE } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
@@ -10,7 +10,7 @@ import type { Trial } from "./trial.ts";
 
 const NODE = "master3";
 const DIRECTORY = "/var/backups/ovnha";
-const INSTALL = ["install", "ovnha", "deploy/chart", "--set", `image=${IMAGE}`];
+const INSTALL = ["install", "ovnha", "deploy/chart", `--set=image=${IMAGE},backups.continuous=false`, ONLY_PROPOSES];
 
 export const BARE_METAL: Trial = {
   about: "the chart installs without a storage class; after all masters are wiped, new machines find its backups",

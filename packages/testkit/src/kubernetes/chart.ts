@@ -18,6 +18,8 @@ import type { Trial } from "./trial.ts";
 /** The node of the keeper's volumes. The power cut takes it down too. */
 export const NODE = "master3";
 export const KEEPER = /ovnha\.mjs\0keep\0/;
+/** A keeper that may repair nothing gets no disk guard either. */
+export const ONLY_PROPOSES = "--set-json=keeper.may=[]";
 const HELM_S = 330;
 /** The keeper removes its pods a minute after their last use. */
 export const TIDY_MS = 240_000;
@@ -84,7 +86,8 @@ function trialOf(story: string, outage: Outage): Trial {
 export async function install(lab: KubernetesLab, { isUpgraded }: Outage): Promise<void> {
   const may = "keeper.may={start,remove-ids,rejoin,hand-over,contain,rebuild}";
   const rights = ["--set", may, "--set", "keeper.evidenceSeconds=60"];
-  await helm(lab, "install", "ovnha", "deploy/chart", "--set", `image=${IMAGE}`, ...(isUpgraded ? [] : rights));
+  const values = [`--set=image=${IMAGE},backups.continuous=false`, ...(isUpgraded ? [ONLY_PROPOSES] : rights)];
+  await helm(lab, "install", "ovnha", "deploy/chart", ...values);
   if (isUpgraded) await helm(lab, "upgrade", "ovnha", "deploy/chart", "--reuse-values", ...rights);
   await lab.until("the keeper to be idle", () => / limits: .*rebuild\n\S+ idle: /.test(keeperLog(lab)));
   await lab.kubectl("exec", "deployment/ovnha", "--", "ovnha", "status");

@@ -1,19 +1,23 @@
-/** A trial of the chart's disk guard on a site that lives on: upgrades, an API outage, one wiped master, and ovnha's removal. */
+/** Trials of the chart's disk guard on a site that lives on: upgrades, an API outage, one wiped master, and ovnha's removal. */
 import assert from "node:assert/strict";
+import { succeeded } from "../lab/hub.ts";
 import { KEYS } from "../lab/server.ts";
 import { pidOf } from "./agents.ts";
+import { NAMESPACE } from "./api.ts";
 import { helm, NODE, TIDY_MS } from "./chart.ts";
 import { boot, reinstall } from "./damage.ts";
 import { installAsInGuide, temporaryPodsRemoved, upgradeAsInGuide } from "./guide.ts";
 import { KeeperPod } from "./keeper-pod.ts";
 import { installKubeOvnChart } from "./kube-ovn-chart.ts";
 import type { KubernetesLab } from "./lab.ts";
+import { kubeOvn } from "./manifests.ts";
 import type { Oracle } from "./oracle.ts";
 import { CHECK } from "./replace-masters.ts";
 import type { Trial } from "./trial.ts";
 
 const START_SCRIPT = /^bash\0\/kube-ovn\/start-db\.sh/;
 const SOUTHBOUND = /^ovsdb-server\0.*ovnsb_db\.db/;
+const PATCH_S = 60;
 
 export const DISK_GUARD: Trial = {
   about: "the disk guard survives upgrades, lets a wiped master join, and blocks nothing once ovnha is uninstalled",
@@ -25,12 +29,56 @@ export const DISK_GUARD: Trial = {
   },
   async act(lab, oracle) {
     await mustSurviveUpgrades(lab);
+    await mustRestartPodsWithoutProof(lab);
     await oracle.acceptUpgrade();
     await mustRestartWithoutApi(lab);
     await mustLetFirstMasterJoin(lab, oracle);
     await mustEndWithRelease(lab, oracle);
   },
 };
+
+export const GUARD_AFTER_SPLIT: Trial = {
+  about:
+    "Kube-OVN is upgraded to split containers, and later wiped without ovnha's Deployment; its log admits a bootstrap",
+  install: installAsInGuide,
+  async act(lab, oracle) {
+    await upgradeToSplit(lab);
+    await mustGuardAgain(lab, /Unguarded: the databases of only 0 of 3/);
+
+    await lab.kubectl("delete", "deployment/ovnha", "--cascade=foreground");
+    const log = await wipeUntilBlocked(lab, oracle);
+    assert.match(log, /Backups: master3:\/var\/backups\/ovnha/);
+    const { output } = await lab.colleague.ovnha(["recover", "--namespace", NAMESPACE, "--dry-run"]);
+    assert.match(output, /OVN_Northbound-\S+/, "recover names no backup");
+
+    const [command = ""] = /kubectl .*\\\n.*admit-nb.*admit-sb.*/.exec(log) ?? [];
+    await succeeded(lab.operator.machine.start(["sh", "-c", command], PATCH_S));
+    await untilRefilled(lab, oracle);
+  },
+};
+
+/** The upgrade keeps the patch, but only in the container that no longer runs a database. */
+async function upgradeToSplit(lab: KubernetesLab): Promise<void> {
+  const masters = { list: lab.nodes.map(({ address }) => address).join(","), count: lab.nodes.length };
+  const objects = kubeOvn({ ...lab.settings, isSplit: true }, masters);
+  await lab.apply(objects.filter(({ metadata }) => metadata.name === "ovn-central"));
+  await lab.kubectl("rollout", "status", "deployment/ovn-central", "--timeout=280s");
+}
+
+/** The guard of version 0.6 has left no proof either. */
+async function mustRestartPodsWithoutProof(lab: KubernetesLab): Promise<void> {
+  await lab.kubectl("exec", "deployment/ovn-central", "--", "sh", "-c", "echo earlier >/var/run/ovn/.ovnha-guarded-sb");
+  await mustGuardAgain(lab, /Unguarded: the pod/);
+}
+
+async function mustGuardAgain(lab: KubernetesLab, complaint: RegExp): Promise<void> {
+  const { code, output } = await lab.operator.ovnha(CHECK);
+  assert.equal(code, 1, "protect --check accepts a guard without proof");
+  assert.match(output.replace(/\s+/g, " "), complaint);
+  await upgradeAsInGuide(lab);
+  await lab.until("the site to be protected again", async () => (await lab.operator.ovnha(CHECK)).code === 0);
+  await temporaryPodsRemoved(lab);
+}
 
 /** A master without its label would not get its pod back. */
 async function mustRefuseUnsafeRestart(lab: KubernetesLab): Promise<void> {
@@ -88,15 +136,25 @@ async function mustLetFirstMasterJoin(lab: KubernetesLab, oracle: Oracle): Promi
 async function mustEndWithRelease(lab: KubernetesLab, oracle: Oracle): Promise<void> {
   await lab.kubectl("scale", "deployment/ovnha", "--replicas=0");
   await lab.kubectl("wait", "--for=delete", "pod", "--selector=app=ovnha");
+  await wipeUntilBlocked(lab, oracle);
+  await helm(lab, "uninstall", "ovnha");
+  await untilRefilled(lab, oracle);
+}
+
+/** Returns the last lines of the masters' logs. */
+async function wipeUntilBlocked(lab: KubernetesLab, oracle: Oracle): Promise<string> {
   await Promise.all(lab.nodes.map(({ name }) => lab.wipe(name)));
   await boot(lab);
-  await lab.until("all masters to say that they are blocked", async () => {
-    const log = await lab.kubectl("logs", "--selector=app=ovn-central").catch(() => "");
-    return log.match(/BLOCKED[\s\S]*?ovnha recover --namespace kube-system/g)?.length === lab.nodes.length;
+  const log = await lab.until("all masters to say that they are blocked", async () => {
+    const text = await lab.kubectl("logs", "--selector=app=ovn-central").catch(() => "");
+    const explanations = text.match(/BLOCKED Northbound and Southbound[\s\S]*?ovnha recover --namespace kube-system/g);
+    return explanations?.length === lab.nodes.length ? text : undefined;
   });
   assert.deepEqual(oracle.emptyClusters(), []);
+  return log;
+}
 
-  await helm(lab, "uninstall", "ovnha");
+async function untilRefilled(lab: KubernetesLab, oracle: Oracle): Promise<void> {
   await lab.until("a new cluster to serve every pod's port", async () => {
     const servers = KEYS.flatMap((key) => lab.servers(key));
     const missing = await Promise.all(servers.map((each) => lab.pods.missingOn(each))).catch(() => undefined);

@@ -2,7 +2,7 @@
 import { type Item, NAMESPACE, type Words } from "./api.ts";
 import type { Settings } from "./variants.ts";
 
-export const IMAGE = "lab.invalid/kubeovn/kube-ovn:v1.17.0";
+export const IMAGE = "lab.invalid/kubeovn/kube-ovn:v1.17.6";
 export const CNI_FOLDER = "/etc/cni/net.d";
 const USER = 65534;
 
@@ -24,6 +24,7 @@ const RUN_OVS = onHost("host-run-ovs", "/var/run/openvswitch", "/run/openvswitch
 const LOG_OVN = onHost("host-log-ovn", "/var/log/ovn", "/var/log/ovn");
 const LOG = onHost("kube-ovn-log", "/var/log/kube-ovn", "/var/log/kube-ovn");
 const TLS: Mount = ["kube-ovn-tls", "/var/run/tls", { secret: { optional: true, secretName: "kube-ovn-tls" } }];
+const PROBE = { exec: { command: ["bash", "/kube-ovn/ovn-healthcheck.sh"] }, periodSeconds: 15, timeoutSeconds: 45 };
 const FROM_POD = {
   POD_IP: "status.podIP",
   POD_IPS: "status.podIPs",
@@ -83,6 +84,18 @@ function placement({ masterLabel: [key, value], hasOperator, isHosted }: Setting
   return { nodeSelector, affinity: { ...affinity, nodeAffinity } };
 }
 
+/** Returns the containers of the split layout. The first has no probes, and a startup probe gives the others ten minutes. */
+function splitUp(joint: Fields & { readonly env: readonly Fields[] }): Fields[] {
+  const { readinessProbe, livenessProbe, ...common } = joint;
+  const probes = { readinessProbe, livenessProbe, startupProbe: { ...PROBE, failureThreshold: 40 } };
+  return ["manager", "nb", "sb", "northd"].map((component) => ({
+    ...common,
+    ...(component !== "manager" && { name: `ovn-${component}`, ...probes }),
+    command: ["bash", "/kube-ovn/start-ovn-component.sh"],
+    env: [...joint.env, { name: "OVN_CENTRAL_COMPONENT", value: component }],
+  }));
+}
+
 function workload(settings: Settings, each: Workload): Manifest {
   const { hasTls } = settings;
   const { name, app = name, deployment, mounts = [], owned = [] } = each;
@@ -112,7 +125,7 @@ function workload(settings: Settings, each: Workload): Manifest {
     serviceAccountName: each.account,
     hostNetwork: true,
     ...(owned.length > 0 && { initContainers: [init] }),
-    containers: [container],
+    containers: settings.isSplit && name === "ovn-central" ? splitUp(container) : [container],
     volumes: [...owned, ...mounts].map(([name, , source]) => ({ name, ...source })),
     ...each.pod,
   };
@@ -132,7 +145,6 @@ function workloads(settings: Settings, { list, count }: Masters): Workload[] {
   const { hostFolder, cniPriority, joinNetwork, hasOperator } = settings;
   const files = onHost("host-config-ovn", "/etc/ovn", hostFolder);
   const cni = onHost("cni-conf", CNI_FOLDER, CNI_FOLDER);
-  const probe = { exec: { command: ["bash", "/kube-ovn/ovn-healthcheck.sh"] }, periodSeconds: 15, timeoutSeconds: 45 };
   const secondary = hasOperator ? ["--non-primary-cni-mode=true"] : [];
   const installCni = {
     name: "install-cni",
@@ -161,12 +173,15 @@ function workloads(settings: Settings, { list, count }: Masters): Workload[] {
         ...(settings.deletesFiles && { LAB_DELETES_FILES: "true" }),
       },
       container: {
-        ...(settings.deletesFiles && { image: IMAGE.replace(":v1.17.0", ":v1.15.10") }),
+        ...(settings.deletesFiles && { image: IMAGE.replace(":v1.17.6", ":v1.15.10") }),
         command: ["bash", "/kube-ovn/start-db.sh"],
-        readinessProbe: probe,
-        livenessProbe: { ...probe, initialDelaySeconds: 30, failureThreshold: 10 },
+        readinessProbe: PROBE,
+        livenessProbe: { ...PROBE, initialDelaySeconds: 30, failureThreshold: 10 },
       },
-      pod: { tolerations: tolerating("NoSchedule", "NoExecute") },
+      pod: {
+        tolerations: tolerating("NoSchedule", "NoExecute"),
+        ...(settings.isSplit && { shareProcessNamespace: true }),
+      },
     },
     {
       name: "kube-ovn-controller",

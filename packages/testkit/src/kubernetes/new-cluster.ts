@@ -12,7 +12,7 @@ import type { Oracle } from "./oracle.ts";
 import { CHECK } from "./replace-masters.ts";
 import type { Trial } from "./trial.ts";
 
-/** Twice the guide's `evidenceSeconds`, so the keeper has had the chance to act. */
+/** Longer than the keeper waits for its evidence, so it has had the chance to act. */
 const OBSERVED_MS = 120_000;
 const NEW_PODS = 10;
 

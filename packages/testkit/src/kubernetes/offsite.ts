@@ -4,14 +4,14 @@ import { rmSync } from "node:fs";
 import { assignments, OFFSITE_LOSS_MS } from "../lab/bucket.ts";
 import { cutPowerDuringWrites, mustHaveWrites } from "../lab/timed-writes.ts";
 import { NAMESPACE } from "./api.ts";
-import { firstBackupRemoved, helm, keeperLog, NODE } from "./chart.ts";
+import { firstBackupRemoved, helm, keeperLog, NODE, ONLY_PROPOSES } from "./chart.ts";
 import { emptyCniFolders, powerCut } from "./damage.ts";
 import { KeeperPod } from "./keeper-pod.ts";
 import { fetchPackage, IMAGE } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Trial } from "./trial.ts";
 
-const INSTALL = ["install", "ovnha", "deploy/chart", `--set=image=${IMAGE},hostPath.node=${NODE}`];
+const INSTALL = ["install", "ovnha", "deploy/chart", `--set=image=${IMAGE},hostPath.node=${NODE}`, ONLY_PROPOSES];
 
 export const OFFSITE: Trial = {
   about: "clients write, all masters and the chart's volumes are wiped, and a new machine recovers from the bucket",
@@ -20,7 +20,7 @@ export const OFFSITE: Trial = {
     await fetchPackage(lab);
     await mustRefuseRam(lab);
     const s3 = await lab.startBucket();
-    const install = [...INSTALL, `--set=offsite=s3://${s3.bucket}/site,backups.continuous=true,retention.days=7`];
+    const install = [...INSTALL, `--set=offsite=s3://${s3.bucket}/site,retention.days=7`];
     await assert.rejects(helm(lab, ...install), /ovnha-offsite.*AWS_ACCESS_KEY_ID/);
     await createOffsiteSecret(lab);
     await helm(lab, ...install);

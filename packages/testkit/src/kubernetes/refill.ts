@@ -24,6 +24,12 @@ export const REFILL: Readonly<Record<string, Trial>> = {
     mustHeal(lab, oracle, wipeInTurn),
   ),
   "refill-at-once": trialOf("all masters are wiped at once", (lab, oracle) => mustHeal(lab, oracle, wipeAtOnce)),
+  "refill-split": {
+    ...trialOf("all masters with split containers are wiped at once", (lab, oracle) =>
+      mustHeal(lab, oracle, wipeAtOnce),
+    ),
+    variants: ["split"],
+  },
   "refill-twice": trialOf("all masters are wiped twice in a day", async (lab, oracle) => {
     await mustHeal(lab, oracle, wipeAtOnce);
     await mustHeal(lab, oracle, wipeAtOnce);

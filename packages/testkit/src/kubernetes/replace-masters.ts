@@ -81,13 +81,13 @@ export function installOvnha(lab: KubernetesLab): Promise<void> {
   return installOnAnyNode(lab, "gate.enabled=true");
 }
 
-/** Installs the chart with an off-site copy, every action, and these further values. */
+/** Installs the chart with an off-site copy, every action, no disk guard, and these further values. */
 export async function installOnAnyNode(lab: KubernetesLab, ...values: readonly string[]): Promise<void> {
   await createOffsiteSecret(lab);
   await install(lab, [
     `offsite=s3://${(await lab.startBucket()).bucket}/site`,
     "hostPath.anyNode=true",
-    "backups.continuous=true",
+    "diskGuard.enabled=false",
     "keeper.may={start,remove-ids,remove-retired,rejoin,hand-over,contain,rebuild,restore}",
     "keeper.restoreMaxLostEntries=1000",
     ...values,
@@ -96,7 +96,7 @@ export async function installOnAnyNode(lab: KubernetesLab, ...values: readonly s
 
 /** Installs a keeper that contains a split brain, and leaves the rebuild to the operator. */
 export function installContainment(lab: KubernetesLab): Promise<void> {
-  return install(lab, [`hostPath.node=${NODE}`, "keeper.may={remove-retired,contain}"]);
+  return install(lab, [`hostPath.node=${NODE}`, "keeper.may={remove-retired,contain}", "backups.continuous=false"]);
 }
 
 async function install(lab: KubernetesLab, values: readonly string[]): Promise<void> {

@@ -16,7 +16,7 @@ import { HELD, mustShow } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import { LEADER_CHECKER } from "./leader-checker.ts";
-import { DISK_GUARD } from "./disk-guard.ts";
+import { DISK_GUARD, GUARD_AFTER_SPLIT } from "./disk-guard.ts";
 import { NEW_CLUSTER } from "./new-cluster.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
@@ -220,6 +220,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...REFILL,
   ...NEW_CLUSTER,
   "disk-guard": DISK_GUARD,
+  "disk-guard-split": GUARD_AFTER_SPLIT,
   "replace-masters": REPLACE_MASTERS,
   "new-first-master": NEW_FIRST_MASTER,
   offsite: OFFSITE,

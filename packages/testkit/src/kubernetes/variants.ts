@@ -14,6 +14,8 @@ export type Settings = {
   readonly isHosted: boolean;
   /** ovn-central is v1.15.10, whose leader checker deletes the file of a leader that lists fewer servers than NODE_IPS. */
   readonly deletesFiles: boolean;
+  /** Each database, ovn-northd and the leader checker have a container of their own, as after v1.17. */
+  readonly isSplit: boolean;
 };
 
 const USUAL: Settings = {
@@ -25,11 +27,12 @@ const USUAL: Settings = {
   hasOperator: false,
   isHosted: false,
   deletesFiles: false,
+  isSplit: false,
 };
 
 export const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
-export type Variant = "tls" | "control-plane" | "folder" | "operator" | "hosted" | "v1.15.10";
+export type Variant = "tls" | "control-plane" | "folder" | "operator" | "hosted" | "split" | "v1.15.10";
 
 export const VARIANTS: Readonly<Record<Variant, { readonly about: string; readonly settings: Partial<Settings> }>> = {
   tls: { about: "TLS between all programs, with the secret kube-ovn-tls", settings: { hasTls: true } },
@@ -48,6 +51,10 @@ export const VARIANTS: Readonly<Record<Variant, { readonly about: string; readon
   hosted: {
     about: "a hosted control plane: a StatefulSet with local volumes and DNS names, in the namespace hcp",
     settings: { isHosted: true },
+  },
+  split: {
+    about: "a container for each database, for ovn-northd and for the leader checker, as after v1.17",
+    settings: { isSplit: true },
   },
   "v1.15.10": {
     about: "a leader checker that deletes the database file of a leader with fewer servers than NODE_IPS",

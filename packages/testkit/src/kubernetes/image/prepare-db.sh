@@ -1,4 +1,4 @@
-# What start-db.sh does with the files in /etc/ovn before it starts the servers. KEY is nb or sb.
+# What the start scripts do with the files in /etc/ovn before they start the servers. KEY is nb or sb.
 # shellcheck shell=bash disable=SC2154 # common.sh and the pod set the variables.
 
 # set_aside FILE REASON: renames the file if it exists.
@@ -8,11 +8,14 @@ is_id() { [[ $1 =~ ^[0-9a-f-]{36}$ && $1 == *[1-9a-f]* ]]; }
 
 peers() { tr , '\n' <<<"$NODE_IPS" | grep -vxF "$POD_IP" || true; }
 
-# live_cluster_ids KEY: the distinct cluster IDs that the other members' servers report, one per line.
-live_cluster_ids() {
+# header_id KEY cluster|server
+header_id() { grep -soP "\"$2_id\": *\"\\K[^\"]+" "/etc/ovn/ovn$1_db.hdr" || true; }
+
+# answered_cluster_ids KEY: the cluster ID of each other member's server that reports one.
+answered_cluster_ids() {
   local address
   for address in $(peers); do server_column "$1" "$address" cid 2>/dev/null || true; done |
-    { grep -oE '[0-9a-f]{8}-[0-9a-f-]{27}' || true; } | sort -u
+    { grep -oE '[0-9a-f]{8}-[0-9a-f-]{27}' || true; }
 }
 
 # write_join_file KEY CLUSTER_ID SERVER_ID: Debian's ovsdb-tool cannot join with a given server ID.
@@ -29,14 +32,13 @@ write_join_file() {
 # Writes a join file with the server ID in the header file. A live cluster takes precedence over the header's cluster.
 rejoin() {
   local header=/etc/ovn/ovn$1_db.hdr cluster server live attempt
-  cluster=$(grep -oP '"cluster_id": *"\K[^"]+' "$header" || true)
-  server=$(grep -oP '"server_id": *"\K[^"]+' "$header" || true)
+  cluster=$(header_id "$1" cluster) server=$(header_id "$1" server)
   if ! is_id "$server" || [ -z "$(peers)" ]; then
     set_aside "$header" invalid
     return
   fi
   for attempt in {1..7}; do
-    live=$(live_cluster_ids "$1")
+    live=$(answered_cluster_ids "$1" | sort -u)
     [[ -z $live && $attempt != 7 ]] || break
     echo "no other $1 server answers (attempt $attempt of 7)"
     pause 10
@@ -46,32 +48,25 @@ rejoin() {
   is_id "$cluster" && [ "${live:-$cluster}" = "$cluster" ] || set_aside "$header" invalid
 }
 
-# Keeps the most records that check-cluster accepts. It accepts no file that has only its first record.
-cut_damage() {
-  local lines
-  for ((lines = $(wc -l <"$1") / 2 * 2; lines > 2; lines -= 2)); do
-    sed -i "$((lines + 1)),\$d" "$1"
-    if ovsdb-tool check-cluster "$1" 2>/dev/null; then return; fi
-  done
-  return 1
-}
-
+# A file that fails the check becomes a join file, but only if a majority of the members answers for the header file's cluster.
 check_clustered_file() {
-  local file=/etc/ovn/ovn$1_db.db header=/etc/ovn/ovn$1_db.hdr complaint live server
+  local file=/etc/ovn/ovn$1_db.db header=/etc/ovn/ovn$1_db.hdr complaint cluster server answers members
   if complaint=$(ovsdb-tool check-cluster "$file" 2>&1) && [[ $complaint != *"not joined"* ]]; then return; fi
   if [[ $complaint == *"not joined"* ]]; then
     ((EPOCHSECONDS - $(stat --format=%W "$file") >= 120)) || return 0
     set_aside "$file" failed-join
-  else
-    echo "$file fails the check: $complaint"
-    cp "$file" "$file.backup-$EPOCHSECONDS-$RANDOM"
-    if cut_damage "$file"; then return; fi
-    server=$(ovsdb-tool db-sid "$file")
-    live=$(live_cluster_ids "$1")
-    is_id "$live" || { echo "there is no single live $1 cluster to join" && exit 1; }
-    write_join_file "$1" "$live" "$server"
+    set_aside "$header" invalid
+    return
   fi
-  set_aside "$header" invalid
+  echo "$file fails the check: $complaint"
+  cluster=$(header_id "$1" cluster) server=$(header_id "$1" server) answers=$(answered_cluster_ids "$1")
+  members=$(tr , '\n' <<<"$NODE_IPS" | wc -l)
+  if ! is_id "$cluster" || ! is_id "$server" || [ "$(sort -u <<<"$answers")" != "$cluster" ] ||
+    (($(wc -l <<<"$answers") <= members / 2)); then
+    echo "too few $1 servers of this member's cluster answer" && exit 1
+  fi
+  set_aside "$file" backup
+  write_join_file "$1" "$cluster" "$server"
 }
 
 # Prints the storage model of each database file. A header file counts as a clustered one.
@@ -96,7 +91,7 @@ create_listener() {
 # prepare KEY ADDRESS: the database with the listener is not created after a rejoin from a header file.
 prepare() {
   local file=/etc/ovn/ovn$1_db.db
-  if [ -e "$file" ] && [ "$(ovsdb-tool db-name "$file")" != "${schema[$1]}" ]; then set_aside "$file" backup; fi
+  if [ -e "$file" ] && [ "$(ovsdb-tool db-name "$file")" != "${schema[$1]}" ]; then echo "cannot read $file" && exit 1; fi
   if [[ ! -e $file && -e /etc/ovn/ovn$1_db.hdr ]]; then
     rejoin "$1"
     [ ! -e "$file" ] || return 0
@@ -104,3 +99,38 @@ prepare() {
   if [ -e "$file" ] && ovsdb-tool db-is-clustered "$file"; then check_clustered_file "$1"; fi
   create_listener "$1" "$2"
 }
+
+# Sets is_alone: a single master has standalone databases, unless it has Raft files already.
+choose_model() {
+  local models
+  models=$(storage_models)
+  if [[ $NODE_IPS != *,* && $models == *standalone* && $models == *clustered* ]]; then
+    echo "one database is clustered, and the other is standalone" && exit 1
+  fi
+  is_alone=false
+  [[ $NODE_IPS == *,* || $models == *clustered* ]] || is_alone=true
+}
+
+# add_options KEY LISTEN [REMOTE]: adds one database's options for ovn-ctl. Without REMOTE, ovn-ctl creates a cluster if it finds no
+# file or a standalone one.
+add_options() {
+  options+=("--db-$1-"{"addr=[$2]",use-remote-in-db=no} "--ovn-northd-$1-db=$(remotes "$NODE_IPS" "${client_port[$1]}")")
+  $is_alone || options+=("--db-$1-"{"cluster-local-addr=$(host "$POD_IP")",cluster-{local,remote}-proto=$scheme,election-timer=5000})
+  [ -z "${3:-}" ] || options+=("--db-$1-cluster-remote-addr=$(host "$3")")
+  [ "$scheme" = ssl ] || options+=("--db-$1-create-insecure-remote=yes")
+}
+
+# start_server KEY: without a quorum, this waits 30 s.
+start_server() {
+  if [[ ! -e /etc/ovn/ovn$1_db.db && ${options[*]} != *--db-$1-cluster-remote-addr=* ]]; then
+    # The oracle reads this file.
+    echo "$1 at $(date --utc +%T)" >>/var/log/ovn/bootstraps
+  fi
+  $ctl "${options[@]}" "start_$1_ovsdb" -- --remote=db:Local_Config,Config,connections "/etc/ovn/ovn$1_local_config.db"
+}
+
+ctl=/usr/share/ovn/scripts/ovn-ctl
+options=(--ovn-manage-ovsdb=no)
+if [ "$scheme" = ssl ]; then
+  for part in nb-db sb-db northd; do options+=("--ovn-$part-ssl-"{key=/var/run/tls/key,cert=/var/run/tls/cert,ca-cert=/var/run/tls/cacert}); done
+fi

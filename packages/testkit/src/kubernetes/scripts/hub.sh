@@ -20,7 +20,18 @@ rm -f /usr/{bin,sbin,local/bin}/{ovs,ovn,ssh,kube}* /usr/local/bin/{node,crun}
 mkdir -p /usr/local/{bin,lib/lab}
 ln -sf /run/lab/node /run/lab/programs/bin/* /usr/local/bin/
 script() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod 755 "$1"; }
-script /usr/local/bin/crun 'LD_LIBRARY_PATH=/run/lab/programs/lib exec /run/lab/programs/lib/crun --cgroup-manager=disabled "$@"'
+# A container has a /proc of its own, so it needs a further mount to see its node's boot ID instead of the real machine's.
+cat >/usr/local/bin/crun <<'END'
+#!/bin/sh
+id=/proc/sys/kernel/random/boot_id
+mount='{"destination":"'$id'","type":"bind","source":"'$id'","options":["bind","ro"]}'
+for word; do
+  [ "$previous" != --bundle ] || sed -i 's|{"destination":"/dev",|'"$mount"',&|' "$word/config.json"
+  previous=$word
+done
+LD_LIBRARY_PATH=/run/lab/programs/lib exec /run/lab/programs/lib/crun --cgroup-manager=disabled "$@"
+END
+chmod 755 /usr/local/bin/crun
 script /usr/local/bin/ovnha 'exec node /run/lab/ovnha.mjs "$@"'
 # The operators' PATH begins with this folder. Each kubectl leaves one line.
 script /usr/local/lib/lab/kubectl 'printf "%.200s\n" "$(printf %s "$*" | tr "\n" " ")" >>/run/lab/log/kubectl-calls; exec /usr/local/bin/kubectl "$@"'

@@ -17,7 +17,7 @@ pause)
   cp $lab/programs/lib/busybox root/
   ;;
 kube-ovn)
-  name=lab.invalid/kubeovn/kube-ovn:v1.17.0 config="{\"Env\":[$path,\"OVN_DBDIR=/etc/ovn\"],\"WorkingDir\":\"/kube-ovn\"}"
+  name=lab.invalid/kubeovn/kube-ovn:v1.17.6 config="{\"Env\":[$path,\"OVN_DBDIR=/etc/ovn\"],\"WorkingDir\":\"/kube-ovn\"}"
   more_tags=',"lab.invalid/kubeovn/kube-ovn:v1.15.10"'
   install -D -m 755 -t root/kube-ovn $lab/image/* $lab/programs/lib/busybox
   ;;
