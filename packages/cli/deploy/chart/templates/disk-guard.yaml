@@ -1,3 +1,4 @@
+{{- include "ovnha.applyDefaults" . -}}
 {{- if (.Values.diskGuard).enabled }}
 # ovn-central mounts this as an optional volume, so the guard ends with the release.
 apiVersion: v1
