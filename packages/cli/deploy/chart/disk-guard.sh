@@ -113,7 +113,7 @@ ovnha_backups() {
   local places='' node claim bucket
   node=$(ovnha_recorded backup-node) claim=$(ovnha_recorded backup-claim) bucket=$(ovnha_recorded backup-bucket)
   [[ -z $node ]] || places=$node:$(ovnha_recorded backup-path)
-  [[ -z $claim ]] || places="the PersistentVolumeClaim $claim"
+  [[ -z $claim ]] || places="the volume claim $claim"
   [[ -z $bucket ]] || places+=${places:+, and }$bucket
   echo "${places:-the volume of the Deployment ovnha}"
 }
@@ -156,10 +156,10 @@ ovnha_pause() { sleep 5 && kill -0 $$ 2>/dev/null; }
 
 # Kube-OVN's own output would push the explanation out of the log's last lines.
 ovnha_keep_explaining() {
-  while ((${#ovnha_blocked[@]} > 0)); do
-    ovnha_explain "${ovnha_blocked[@]}"
-    ovnha_pause || return
+  while ovnha_pause; do
     ovnha_judge "${ovnha_blocked[@]}"
+    ((${#ovnha_blocked[@]} > 0)) || return 0
+    ovnha_explain "${ovnha_blocked[@]}"
   done
 }
 
@@ -234,7 +234,9 @@ ovnha_guard() {
   ovnha_judge "$@"
   if ovnha_must_wait; then ovnha_wait; fi
   if ovnha_is_armed && ovnha_is_first; then ovnha_guard_first; fi
-  if ((${#ovnha_blocked[@]} > 0)); then ovnha_keep_explaining & fi
+  ((${#ovnha_blocked[@]} > 0)) || return 0
+  ovnha_explain "${ovnha_blocked[@]}"
+  ovnha_keep_explaining &
 }
 
 # The probes use bash too.

@@ -202,7 +202,7 @@ describe.skipIf(realOvs() === "skip")("with Open vSwitch", () => {
     await blocked();
     rmSync(join(folder, name));
     expect(await started()).toBe(`started with ${NODE_IPS}\n`);
-    expect(verdict("nb")).toBe("admitted");
+    await waitFor(() => verdict("nb") === "admitted", { what: "the new verdict" });
   });
 
   test("a blocked master joins the database that has a leader", async () => {

@@ -5,7 +5,7 @@ import { configMapData, DISK_GUARD, DISK_GUARD_RECORD } from "./disk-guard.ts";
 import { versionOfImage } from "./leader-checker.ts";
 
 /** The release lines of Kube-OVN with whose start scripts the guard was tested. docs/operate/kubernetes.md states them too. */
-export const GUARDED_VERSIONS: readonly string[] = ["1.14", "1.15", "1.16", "1.17", "1.18"];
+export const GUARDED_VERSIONS: readonly string[] = ["1.13", "1.14", "1.15", "1.16", "1.17", "1.18"];
 
 /** Before it lets a server start, the guard writes the pod's name to that database's file. A reboot removes these files. */
 export const PROOF_FILES: readonly string[] = DATABASE_KEYS.map((key) => `/var/run/ovn/.ovnha-guarded-${key}`);
