@@ -46,7 +46,8 @@ function healing(...wiped: readonly string[]): Trial {
         await waitFor(() => lab.acknowledged().length > before, { what: "a write", deadlineMs: PATIENCE_MS, pauseMs });
         seconds = Math.ceil((performance.now() - (boots.get(lab) ?? 0)) / 1_000);
         lab.note(`writes are back ${seconds} s after the last boot`);
-        const isIdle = async (): Promise<boolean> => /done: \(rebuild\).* idle/s.test(await keeperLog());
+        // The continuous backup may have received a write that had not reached the surviving file.
+        const isIdle = async (): Promise<boolean> => /done: \((rebuild|restore)\).* idle/s.test(await keeperLog());
         await waitFor(isIdle, { what: "the keeper to be idle", deadlineMs: PATIENCE_MS, pauseMs: () => 2_000 });
       } finally {
         lab.note(await keeperLog());
