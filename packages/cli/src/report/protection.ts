@@ -41,13 +41,14 @@ export function checkText(check: ProtectionCheck): string {
 
 /** Says how to complete a protection that lacks the permission to restore, the continuous backup or the disk guards. */
 function completionText({ state, parts, repair }: ProtectionCheck): string {
-  const isAbsent = ({ name, state }: ProtectionPart): boolean =>
-    state === "not-set-up" && (name === "continuous-backup" || name === "disk-guards");
-  if (state !== "partial") return "";
-  if (!parts.some(isAbsent) && !repair.reasons.some((reason) => reason.includes("keeper.may"))) return "";
-  return parts.some(({ name }) => name === "gate")
-    ? "For a site that heals itself, add heal to the chart's keeper.may, and set backups.continuous and diskGuard.enabled to true.\n"
-    : "For a site that heals itself, add heal to keeper.may in the keeper's site file, and run `ovnha protect` on its host.\n";
+  const lacks = (name: string): boolean => parts.some((part) => part.name === name && part.state === "not-set-up");
+  const lacksRestore = lacks("continuous-backup") || repair.reasons.some((reason) => reason.includes("keeper.may"));
+  if (state !== "partial" || !(lacksRestore || lacks("disk-guards"))) return "";
+  const start = "For a site that heals itself,";
+  if (parts.some(({ name }) => name === "gate"))
+    return `${start} the chart needs heal in keeper.may, backups.continuous and diskGuard.enabled.\n`;
+  if (lacksRestore) return `${start} allow heal in keeper.may on the keeper's host, and run \`ovnha protect\` there.\n`;
+  return `${start} run \`ovnha protect\` on the keeper's host. If that has no disk guard for your platform, add contain to keeper.may.\n`;
 }
 
 /** Lists the parts that do not work or could not be checked. Parts with a common cause share a line. */

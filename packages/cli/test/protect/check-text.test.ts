@@ -27,6 +27,7 @@ test("a site that would not heal is not called protected, and is told why", () =
   const text = checkText({ ...PROTECTED, state: "partial", repair });
   expect(text).not.toMatch(/protected/i);
   expect(text).toContain("would not restore the site: keeper.may lacks heal.");
+  expect(text).toMatch(/allow heal in keeper.may.*`ovnha protect`/);
 });
 
 test("the history is none only if no backup is left", () => {

@@ -67,7 +67,7 @@ describe("on hosts that answer as given", () => {
     const failure = "Cannot inspect here: timed out.";
     vi.mocked(readHosts).mockResolvedValue({ hosts: [{ ...member, name: "m1", isHere: false }], failures: [failure] });
     const memory = new SiteMemory(site, join(folder, "state"));
-    const observation = new SampleCluster().observation();
+    const observation = new SampleCluster().disk(1, { process: "running" }).observation();
     const { parts, unprotected } = await checkProtection(site, { memory, observation, quick: true });
     expect(parts).toContainEqual({ name: "keeper", state: "unknown", text: failure });
     expect(unprotected.map(({ code }) => code)).toEqual(["keeper-rights"]);

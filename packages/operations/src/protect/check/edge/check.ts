@@ -16,7 +16,7 @@ import { READ_MS } from "./service-files.ts";
 export type CheckProtectionOptions = UnprotectedOptions & {
   /** `[USER@]HOST[:PORT]` of the host that runs the services, if that is neither this machine nor a member. */
   readonly ssh?: string | undefined;
-  /** A recent observation of the site. Default: a new one. */
+  /** A recent observation of the site, on hosts with the extra `disk`. Default: a new one. */
   readonly observation?: Observation | undefined;
   /**
    * Only looks for faults, as `ovnha doctor` does: it skips the exporter's scrape, the check for storage in RAM, and the keeper's
@@ -61,9 +61,13 @@ async function observationOf(
   { observation, signal }: CheckProtectionOptions,
 ): Promise<Observation> {
   const seen = observation?.databases.filter(({ database }) => databases.includes(database));
-  if (observation !== undefined && seen?.length === databases.length) return { ...observation, databases: seen };
-  // The disk guards' verdicts come with the disks. The database files need not be read for that.
-  return await observe(site, { databases, extras: ["disk"], fileBytesMax: 0, signal });
+  // On hosts, the disk guards' verdicts come with the disks. The database files need not be read for that.
+  const needsDisks = site.members.every(({ tools }) => tools.kind !== "pod");
+  const lacksDisks =
+    needsDisks && seen?.some(({ members }) => members.length > 0 && members.every(({ disk }) => !disk));
+  if (observation !== undefined && seen?.length === databases.length && !lacksDisks)
+    return { ...observation, databases: seen };
+  return await observe(site, { databases, extras: needsDisks ? ["disk"] : [], fileBytesMax: 0, signal });
 }
 
 async function readActions(site: Site): Promise<CheckFacts["actions"]> {
