@@ -135,6 +135,8 @@ describe.each<[string, new (...given: never[]) => Error, [string, object, string
       ["execute", DRY, NO_DRY_RUN, (o) => operations.execute(_, o)],
       ["execute", { confrim: () => false }, '"confirm"', (o) => operations.execute(_, o)],
       ["execute", { Undo: true }, '"undo"', (o) => operations.execute(_, o)],
+      ["admitBootstrap", DRY, NO_DRY_RUN, (o) => operations.admitBootstrap(_, o)],
+      ["withdrawAdmission", { database: "nb" }, '"databases"', (o) => operations.withdrawAdmission(_, o)],
       ["drill", DRY, NO_DRY_RUN, (o) => operations.drill(_, o)],
       ["convertSchemas", DRY, NO_DRY_RUN, (o) => operations.convertSchemas(_, _, o)],
       ["protect", DRY, NO_DRY_RUN, (o) => operations.protect(_, _, o)],

@@ -187,6 +187,13 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("./change/accept-cluster.ts"),
   },
   {
+    name: "admit",
+    task: TASK.repair,
+    work: "querying the members",
+    summary: "let the disk guard pass one deliberate empty start",
+    load: () => import("./change/admit.ts"),
+  },
+  {
     name: "runbook",
     task: TASK.repair,
     work: "querying the members",

@@ -121,3 +121,14 @@ export { connectionCause, isCostly, isSameCause, urgentRemedy, worstCauses } fro
 export { withRelayStarts } from "./verdict/relay-starts.ts";
 export { isObjection } from "./verdict/to-findings.ts";
 export { worstHealth } from "./verdict/types.ts";
+export { blockingGuardOf } from "./quorum/blocked.ts";
+export { strayWriters } from "./quorum/stray-writers.ts";
+export {
+  admissionPath,
+  clustersGivenUp,
+  IDENTITY_PATH,
+  isOpenAdmission,
+  receiptPath,
+} from "./observe/disk/admission.ts";
+export { ADMISSION_MS } from "./reach/kubernetes/disk-guard.ts";
+export { withdrawOnKubernetes } from "./reach/kubernetes/edge/withdraw-admission.ts";

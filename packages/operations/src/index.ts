@@ -6,6 +6,13 @@
 export { convertSchemas } from "./convert/edge/convert.ts";
 export { type ConversionOptions, type ConversionPlan, planConversion } from "./convert/edge/plan.ts";
 export type { AcceptancePlan } from "./examine/acceptance-plan.ts";
+export type { AdmissionPlan } from "./examine/admission-plan.ts";
+export {
+  type AdmitOptions,
+  type AdmitResult,
+  admitBootstrap,
+  withdrawAdmission,
+} from "./examine/edge/admit-bootstrap.ts";
 export { type AcceptOptions, type AcceptResult, acceptCluster } from "./examine/edge/accept-cluster.ts";
 export { type AdvisedExamination, adviseNextStep, type AdviseOptions } from "./examine/edge/advise.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";

@@ -7,10 +7,12 @@ const EVIDENCE = { expected: "object", history: HISTORY } as const;
 
 type GuardedCall =
   | "acceptCluster"
+  | "admitBootstrap"
   | "execute"
   | "drill"
   | "convertSchemas"
   | "protect"
+  | "withdrawAdmission"
   | "undelete"
   | "Keeper"
   | "passGate"
@@ -31,6 +33,8 @@ const RULES: Readonly<Record<GuardedCall, SafetyRules>> = {
   // The value of `undo` is a boolean or "lose writes".
   execute: { writes: true, options: { ...EVIDENCE, confirm: "function", freshBackup: "function", undo: "any" } },
   acceptCluster: { writes: true, options: { clusters: "array", databases: "array", confirm: "function" } },
+  admitBootstrap: { writes: true, options: { databases: "array", confirm: "function" } },
+  withdrawAdmission: { options: { databases: "array" } },
   drill: { writes: true, options: EVIDENCE },
   convertSchemas: { writes: true },
   protect: { writes: true },

@@ -18,14 +18,14 @@ export type Whereabouts = Pick<RememberedFile, "fileSystem" | "volume">;
  */
 export function blockingVerdict(
   refusals: readonly CheckFinding[],
-  before: Whereabouts | undefined,
+  before: RememberedFile | undefined,
   now: Whereabouts | undefined,
 ): GuardVerdict {
   const lines = refusals.map(({ code, message }) => `${code}: ${message}.`);
   if (before === undefined || now === undefined) return { verdict: "refused", message: lines.join("\n") };
   const isSameType = before.fileSystem === now.fileSystem;
   if (isSameType && (isInMemory(now.fileSystem) || isSameVolume(before.volume, now.volume)))
-    return { verdict: "wiped", message: [...lines, "The directory is on the same file system as before."].join("\n") };
+    return { verdict: "wiped", message: `WIPED: ${before.path} is missing, although the same file system is mounted.` };
   const isKnown = !isSameType || (before.volume !== undefined && now.volume !== undefined);
   const moved = isKnown ? ["The directory is on another file system than before, so check its mount."] : [];
   return { verdict: "refused", message: [...lines, ...moved].join("\n") };

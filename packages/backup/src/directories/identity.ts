@@ -2,8 +2,7 @@
 import { z } from "zod";
 import { BackupError } from "../error.ts";
 
-/** Where a member's identity is saved, unless the site says otherwise. A wipe of OVN's directories leaves it, and repairs reset it. */
-export const IDENTITY_PATH = "/var/lib/ovnha/identity.json";
+export { IDENTITY_PATH } from "@ovnha/cluster/internal";
 
 /** The member that a database file belongs to. */
 export interface FileIdentity {

@@ -1,6 +1,6 @@
 /**
  * Decides whether the servers of a member may start. A blocked server is missing from its quorum, so a finding refuses the
- * start only when starting would be worse. docs/operate/install.md#on-hosts gives the reason for each refusal.
+ * start only when starting would be worse. docs/operate/disk-guard.md#on-hosts gives the reason for each refusal.
  *
  * Everything else is a warning. A truncated last record is normal after a power failure. With little space or no free inode, only
  * compaction may fail. On a read-only file system, the server fails by itself. A join file cannot bootstrap a cluster.
@@ -90,7 +90,8 @@ export type CheckCode =
   | "FILE_MISSING"
   | "WIPED"
   | "IDENTITY_CHANGED"
-  | "WENT_BACK";
+  | "WENT_BACK"
+  | "ADMITTED";
 
 export interface CheckFinding {
   readonly code: CheckCode;

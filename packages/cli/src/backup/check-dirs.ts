@@ -29,7 +29,6 @@ type Flags = RiskFlags & {
 
 const HELP = `
 Run this in ExecStartPre or an init container to block an unsafe server start.
-Use --db to check one server, or --together if the servers share a unit or pod.
 The IDs are saved in /var/lib/ovnha/identity.json, to detect a later wipe.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
@@ -38,11 +37,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--site <file>", "the site file")
     .option("--profile <name>", "platform, instead of a site file: debian, rpm, kube-ovn, …")
     .option("--db <names...>", "only these databases: nb, sb")
-    .option("--together", "refuse only if none of the servers may start")
+    .option("--together", "for servers in one unit: refuse only if none may start")
     .option("--identity <file>", "another file for the IDs, outside the checked directories")
     .option("--remember", "save the IDs if the check passes (default on the member)")
     .option("--no-remember", "do not save the IDs")
-    .option("--leave-verdict", "for the guard: let doctor and the keeper read the result")
+    .option("--leave-verdict", "let doctor and the keeper read this start's result")
     .option("--moved <from=to>", "check directory TO in place of FROM (repeatable)", readMoved)
     .option("--refusal-code <n>", "exit code if the start is refused (default: 1)", readExitCode)
     .option("--json", "print JSON")

@@ -63,8 +63,8 @@ export async function acceptShown(
 
 function printPlan(terminal: Terminal, { databases }: AcceptancePlan): void {
   for (const { database, kept, givenUp, unread } of databases) {
-    print(terminal, `${database}\n  Keep ${describe(kept)}\n`);
-    for (const other of givenUp) print(terminal, `  Give up ${describe(other)}${describeMissing(other)}\n`);
+    print(terminal, `${database}\n  Keep ${describeData(kept)}\n`);
+    for (const other of givenUp) print(terminal, `  Give up ${describeData(other)}${describeMissing(other)}\n`);
     if (givenUp.length === 0) print(terminal, "  No other data was found.\n");
     if (unread.length > 0) print(terminal, `  Not checked or updated, because unreadable: ${unread.join(", ")}\n`);
   }
@@ -78,7 +78,8 @@ function printPlan(terminal: Terminal, { databases }: AcceptancePlan): void {
     );
 }
 
-function describe({ clusterId, members, backup, rows, lastWriteMs }: ComparedData): string {
+/** Names a cluster or a backup, with its size and age. */
+export function describeData({ clusterId, members, backup, rows, lastWriteMs }: ComparedData): string {
   const name = clusterId === undefined ? "the standalone database" : `cluster ${clusterId.slice(0, 8)}`;
   const place = backup === undefined ? `${name} on ${members.join(", ")}` : `the backup ${backup}`;
   const time = lastWriteMs === undefined ? undefined : new Date(lastWriteMs).toJSON()?.replace(/T(.{8}).*/, " $1 UTC");
@@ -93,7 +94,8 @@ function describeMissing({ missingRows }: ComparedData): string {
   return `\n    Loses ${count(total, "row")}: ${examples.join(", ")}${total > examples.length ? ", …" : ""}`;
 }
 
-function printRefusal(terminal: Terminal, { blockers }: AcceptancePlan, flags: Flags): void {
+/** Prints the blockers of an acceptance or an admission. */
+export function printRefusal(terminal: Terminal, { blockers }: Pick<AcceptancePlan, "blockers">, flags: Flags): void {
   print(terminal, `${REFUSED_HEADLINE}\n\n`);
   for (const blocker of blockers) print(terminal, `${blocker.text}\n  → ${renderRemedy(blocker, flags)}\n`);
 }

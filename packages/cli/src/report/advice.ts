@@ -6,7 +6,7 @@ import { siteArguments } from "../site/site.ts";
 
 const TAKE_ADDRESSES = ["doctor", "status", "watch", "metrics", "recover", "accept", "runbook", "backup take"];
 const TAKE_SITE_FILE = [
-  ...["protect", "restart", "gate", "drill", "timer", "convert", "join", "leave", "kick", "replace", "keep"],
+  ...["admit", "protect", "restart", "gate", "drill", "timer", "convert", "join", "leave", "kick", "replace", "keep"],
   ...["undelete", "backup rotate", "backup rehearse", "backup check-dirs"],
 ];
 const SITE_OPTIONS = ["--site", "--nb", "--sb", "--context", "--namespace", "--kubeconfig"];

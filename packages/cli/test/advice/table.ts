@@ -55,6 +55,7 @@ export const PROOFS: Readonly<Record<FindingCode, Proof>> = {
   "certificate-expired": { file: "cli/test/reports/connections.long.test.ts", name: "certificate-expired" },
   "listen-failed": { file: "cli/test/reports/servers.long.test.ts", name: "listen-failed" },
   "default-probe": { file: "cli/test/reports/servers.long.test.ts", name: "default-probe" },
+  "guard-blocked": { file: "cli/test/change/real/admit.long.test.ts", name: "guard-blocked" },
   "address-changed": { file: "testkit/src/lab/trials/trials.ts", name: "new-address" },
 
   "join-in-progress": { after: "catchup-stuck" },

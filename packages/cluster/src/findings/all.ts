@@ -8,6 +8,7 @@ export * from "./deadlock.ts";
 export * from "./disks.ts";
 export * from "./elections.ts";
 export * from "./files.ts";
+export * from "./guard.ts";
 export * from "./hosts.ts";
 export * from "./joining.ts";
 export * from "./layouts.ts";

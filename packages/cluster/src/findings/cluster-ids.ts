@@ -1,7 +1,8 @@
 /** Members that belong to another cluster, and servers that connect from one. */
 import { ovnha } from "../advice/advice.ts";
+import { strayWriters } from "../quorum/stray-writers.ts";
 import { arrivalsOf, isSameId, type MemberView } from "../quorum/view.ts";
-import { defineRemedy, type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
+import { advice, defineRemedy, type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
 import { clusterIdOf, inStatus, printLinks } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
 import type { Evidence } from "./types.ts";
@@ -41,7 +42,9 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
     const isKnown = view.clusterId !== undefined && known !== undefined && isSameId(view.clusterId, known);
     const others = view.foreign.map(({ member }) => member);
     const displaced = isKnown ? [] : displacedBy(own, view.foreign);
+    const strays = strayWriters(view, quorum).map(({ member }) => member);
     const foreign: Subject = {
+      ...(strays.length > 0 && strays.length === others.length && { remedy: stopByHand(strays) }),
       members: displaced.length > 0 ? own.map(({ member }) => member) : others,
       evidence: [...displaced, ...[...view.foreign, ...own].map(clusterIdOf)],
       // The number of members does not tell which cluster is the old one. The operator does, or earlier observations do if
@@ -69,6 +72,18 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
     return [...(view.foreign.length > 0 ? [foreign] : []), ...files];
   },
 };
+
+/** A recovery cannot stop these members, and each write that they acknowledge is lost. */
+function stopByHand(names: readonly string[]): NonNullable<Subject["remedy"]> {
+  return advice("repair", [
+    {
+      text: `Stop the database servers on ${names.join(", ")} now, from the console, because ovnha has no access there and clients are writing to the second cluster. Keep the files.`,
+      protects: "data",
+    },
+    { text: "Restore the access, and run {command}.", command: ovnha("recover"), needs: "earlier-steps" },
+    TRAFFIC_AT_RISK,
+  ]);
+}
 
 export const splitSuspect: FindingDefinition<"split-suspect"> = {
   code: "split-suspect",

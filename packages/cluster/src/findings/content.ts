@@ -2,6 +2,7 @@
 import { ovnha, type Sentences } from "../advice/advice.ts";
 import { cutOf, isEmptied, sizeOf } from "../history/known.ts";
 import { diskOf } from "../observe/types.ts";
+import { blockingGuardOf } from "../quorum/blocked.ts";
 import { isSameId, type MemberView } from "../quorum/view.ts";
 import { refillAdvice } from "./client-reset.ts";
 import {
@@ -25,6 +26,15 @@ const CONFIRM: Sentences = [
   { text: "Also update expected.clusterIds if the site file sets it.", needs: "site-file" },
 ];
 
+const FIND_DATA: Sentences = [
+  TRAFFIC_AT_RISK,
+  "Check that these are the right hosts, and that their disks are mounted.",
+  {
+    text: "If the data is gone, run {command} to find the most recent database file or backup.",
+    command: ovnha("recover"),
+  },
+];
+
 export const contentLost: FindingDefinition<"content-lost"> = {
   code: "content-lost",
   area: "identity",
@@ -34,16 +44,7 @@ export const contentLost: FindingDefinition<"content-lost"> = {
     "Either no member has the original cluster any more (for example, all disks were wiped), at least 90% of the rows are gone, or committed Raft log entries are missing. An empty cluster looks healthy, but makes OVN delete the virtual network.",
   remedy: defineRemedy({
     kind: "inspect",
-    text: [
-      TRAFFIC_AT_RISK,
-      "Check that these are the right hosts, and that their disks are mounted.",
-      {
-        text: "If the data is gone, run {command} to find the most recent database file or backup.",
-        command: ovnha("recover"),
-      },
-      { text: refillAdvice(), needs: "no-backup" },
-      CONFIRM,
-    ],
+    text: [FIND_DATA, { text: refillAdvice(), needs: "no-backup" }, CONFIRM],
   }),
   sources: ["status", "server", "memory", "file", "history", "expected"],
   sightings: 1,
@@ -91,16 +92,26 @@ function replaced({ view: { members }, expected, known }: Context, isGone: boole
       ? { source: "history", text: `the cluster ID was previously ${wanted}` }
       : { source: "expected", text: `cluster ID ${wanted}` };
   const evidence = [before, ...running.map(clusterIdOf), ...files];
-  return [{ members: isGone ? [] : running.map(({ member }) => member), evidence }];
+  const isGuarded = running.length === 0 && members.some(({ seen }) => diskOf(seen)?.guard !== undefined);
+  return [{ members: isGone ? [] : running.map(({ member }) => member), evidence, ...(isGuarded && BEHIND_GUARDS) }];
 }
 
-function mayHave({ seen, clusterId, status }: MemberView, wanted: string): boolean {
+/** The guards let no empty cluster start, so there is nothing to refill or to accept. */
+const BEHIND_GUARDS: Pick<Subject, "remedy"> = {
+  remedy: advice("inspect", [
+    FIND_DATA,
+    { text: "If you have deleted the data on purpose, let the guards pass with {command}.", command: ovnha("admit") },
+  ]),
+};
+
+function mayHave(member: MemberView, wanted: string): boolean {
+  const { seen, clusterId, status } = member;
   const disk = diskOf(seen);
   const file = disk?.file;
   if (file?.clusterId !== undefined && file.hasJoined !== false && isSameId(file.clusterId, wanted)) return true;
   if (clusterId !== undefined || status?.state === "joining cluster") return false;
   // A frozen server can still have the content in its memory.
-  if (disk?.process !== "stopped") return true;
+  if (disk?.process !== "stopped" && blockingGuardOf(member) === undefined) return true;
   return file !== undefined && file.hasJoined !== false && file.clusterId === undefined;
 }
 

@@ -50,7 +50,7 @@ export const fileMissing: FindingDefinition<"file-missing"> = {
   severity: "warning",
   title: "a stopped member has lost its data",
   explanation:
-    "The member's disk was wiped or is not mounted, so its database file is missing or contains no data. Starting the member could bootstrap a second, empty cluster (split brain).",
+    "The member's disk was wiped or is not mounted, so its database file is missing or contains no data. Starting the member could bootstrap an empty cluster, which causes a split brain if other members still have the data.",
   remedy: defineRemedy({
     kind: "inspect",
     text: [

@@ -3,6 +3,7 @@ import { ovnha } from "../advice/advice.ts";
 import { isElectedAfter, type Line, undecidedElections } from "../observe/log-lines.ts";
 import { splitByPreVote } from "../observe/releases.ts";
 import { diskOf } from "../observe/types.ts";
+import { blockingGuardOf } from "../quorum/blocked.ts";
 import { followsLeader } from "../quorum/quorum.ts";
 import type { Quorum } from "../quorum/types.ts";
 import { isKnownByLogOnly, linkState, type MemberView } from "../quorum/view.ts";
@@ -20,9 +21,9 @@ export const ASK_OTHERS =
 export function areAllStopped({ view: { members }, known, expected }: Context): boolean {
   const isInUse =
     (known.clusterId ?? expected.clusterId) !== undefined ||
-    members.some(({ seen }) => diskOf(seen)?.file !== undefined);
-  const isStopped = ({ isUnreachable, seen }: MemberView): boolean =>
-    isUnreachable && diskOf(seen)?.process === "stopped";
+    members.some((member) => (diskOf(member.seen)?.file ?? blockingGuardOf(member)) !== undefined);
+  const isStopped = (member: MemberView): boolean =>
+    member.isUnreachable && (diskOf(member.seen)?.process === "stopped" || blockingGuardOf(member) !== undefined);
   return members.length > 0 && isInUse && members.every(isStopped);
 }
 

@@ -110,6 +110,10 @@ export type DiskFacts = {
   readonly volume?: { readonly type: string; readonly sizeBytes: number; readonly isRoot: boolean };
   /** What the disk guard has last decided about this database, in the host's current boot. */
   readonly guard?: GuardVerdict;
+  /** An operator has admitted one start of this server without its data, and the guard of this host has not used that yet. */
+  readonly hasOpenAdmission?: true;
+  /** The guard has used an admission within the last day. `replaces` has the IDs of the clusters that were given up, if known. */
+  readonly admittedStart?: { readonly atMs: number; readonly replaces: readonly string[] };
   /** By how much the host's clock is at least ahead of this machine's; negative if it is behind. Absent below 1 s. */
   readonly clockOffsetMs?: number;
 };

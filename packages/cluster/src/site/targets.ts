@@ -35,6 +35,8 @@ export type DatabaseAccess = {
   readonly logFile?: string | undefined;
   /** Its database file, on the `host`. It is read if `extras` has "disk". */
   readonly file?: string | undefined;
+  /** The identity file of its disk guard, on the `host`. Default: `/var/lib/ovnha/identity.json`. */
+  readonly identityFile?: string | undefined;
   /** Put before `ovs-appctl` and `ovsdb-client` where the runner runs, such as `["docker", "exec", "ovn_nb_db"]`. */
   readonly toolPrefix?: readonly string[] | undefined;
 };
@@ -80,6 +82,7 @@ export type Target = {
   readonly control: string | undefined;
   readonly logFile: string | undefined;
   readonly file: string | undefined;
+  readonly identityFile?: string | undefined;
   readonly runner: Runner | undefined;
   readonly host: HostAccess | undefined;
   readonly appctl: readonly string[] | undefined;
@@ -139,7 +142,7 @@ function accessesOf(member: MemberAccess): Map<string, DatabaseAccess> {
 }
 
 function targetOf(member: MemberAccess, database: string, access: DatabaseAccess): Target {
-  const { remote, inside, socket, address, isRelay, control, logFile, file, toolPrefix } = access;
+  const { remote, inside, socket, address, isRelay, control, logFile, file, identityFile, toolPrefix } = access;
   const remotes = remote === undefined ? [] : typeof remote === "string" ? [remote] : [...remote];
   if (remotes.length === 0 && control === undefined) {
     throw invalid(
@@ -158,6 +161,7 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
     control,
     logFile,
     file,
+    identityFile,
     runner,
     host,
     appctl,

@@ -120,7 +120,7 @@ function rememberIds(quorum: Quorum, serverIds: Readonly<Record<string, string>>
 }
 
 function healthOf(view: DatabaseView, findings: readonly Finding[]): Health {
-  if (findings.some(({ code }) => code === "content-lost")) return "critical";
+  if (findings.some(({ code }) => code === "content-lost" || code === "guard-blocked")) return "critical";
   if (view.members.every(({ hasAnswered }) => !hasAnswered)) return "unknown";
   const weights = findings.map(weightOf);
   if (weights.includes("critical")) return "critical";

@@ -104,6 +104,7 @@ const RULES: readonly Rule[] = [
     any: OUTAGE,
   },
   { cause: "address-changed", hidesName: true, own: [...SILENCE, "one-way-link"], any: [...OUTAGE, "network-split"] },
+  { cause: "guard-blocked", hidesName: true, own: [...SILENCE, "file-missing"], any: [...OUTAGE, "no-answer"] },
   { cause: "file-missing", hidesName: true, own: SILENCE, any: OUTAGE },
   {
     cause: "disk-full",
@@ -176,7 +177,7 @@ const RULES: readonly Rule[] = [
 const STAKES: readonly (readonly FindingCode[])[] = [
   ["content-lost", "cluster-id-mismatch", "unexpected-cluster-id", "two-active-servers", "unrelated-servers"],
   ["no-answer", "no-quorum", "quorum-lost-to-dead-ids", "no-leader", "no-active-server", "no-working-relay"],
-  ["file-missing", ...BAD_FILES],
+  ["guard-blocked", "file-missing", ...BAD_FILES],
   [...SILENCE, ...REMOVED, "peer-hung", "no-fault-tolerance"],
 ];
 

@@ -39,7 +39,7 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
   D2: ["file-damaged", "file-torn"],
   D3: ["storage-inconsistent", "frozen-entries"],
   D4: ["own-id-missing"],
-  D5: ["identity-changed", "file-not-open", "file-missing", "file-unreadable"],
+  D5: ["identity-changed", "file-not-open", "file-missing", "guard-blocked", "file-unreadable"],
   D6: ["state-went-backwards"],
   D7: ["log-growth"],
   D8: ["send-backlog"],

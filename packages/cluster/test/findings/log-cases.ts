@@ -116,6 +116,10 @@ export const LOG_CASES: readonly Case[] = [
   },
   { code: "file-not-open", make: (built) => void built.disk(2, { process: "running", isOpenFile: false }) },
   { code: "file-missing", make: (built) => void built.kill(2).disk(2, { process: "stopped" }) },
+  {
+    code: "guard-blocked",
+    make: (built) => void built.kill(2).disk(2, { process: "stopped", guard: { verdict: "wiped", message: "WIPED" } }),
+  },
   { code: "disk-full", make: (built) => void built.disk(2, { process: "running", freeBytes: 0 }) },
   {
     code: "cloned-file",

@@ -40,6 +40,12 @@ export function selectClusters(site: Site, { databases }: Observation, prefixes:
   return { selected: [], refusals: [refusal("SECOND_CLUSTER", text, "name one cluster for each database")] };
 }
 
+/** Returns the selection of a bootstrap, which keeps none of the members' data. */
+export function selectNothing(seen: DatabaseObservation): Selection {
+  const kept = { clusterId: undefined, members: [] };
+  return { database: seen.database, kept, others: clustersIn(seen), unread: unreadIn(seen), discards: [] };
+}
+
 function selectOnly(site: Site, seen: DatabaseObservation): Selection | PlanFinding {
   const { database } = seen;
   const clusters = clustersIn(seen);

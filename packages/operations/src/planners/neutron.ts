@@ -31,21 +31,36 @@ function syncRemedy(foreignRows: SourceFacts["foreignRows"]): string {
   );
 }
 
-const START_EMPTY =
-  "For the refill, let your platform create an empty Northbound. " +
+const PROTECT_CHASSIS =
   "If Southbound has survived, keep every ovn-northd stopped until the refill is complete, or it will erase Southbound. " +
   "Otherwise keep every relay stopped, because its chassis would accept the empty Southbound.";
 
-/** Returns the last sentences of a refusal that asks for a backup. Only Northbound has them, because ovn-northd refills Southbound. */
-export function withoutBackup(key: DatabaseKey, isRunning: boolean): Advice[] {
-  if (key !== "nb") return [];
+/**
+ * Returns the last sentences of a refusal that asks for a backup. `servers` says what keeps an empty database from serving.
+ * ovn-northd refills Southbound, so that needs advice only behind a disk guard.
+ */
+export function withoutBackup(key: DatabaseKey, servers: "running" | "stopped" | "guarded"): Advice[] {
+  const admit = ovnha("admit", "--db", key);
+  if (key !== "nb") {
+    const text =
+      "If Southbound has no backup, let ovn-northd refill an empty one. The disk guard allows that after {command}";
+    return servers === "guarded" ? [{ text, command: admit, needs: "no-backup" }] : [];
+  }
   const shared = "if other clients share Northbound, follow docs/operate/rows.md instead";
   const refill = refillAdvice(`${syncSteps("neutron-ovn-db-sync-util")} (${shared})`);
   const keep = {
     text: "To keep the refilled databases, run {command}",
     command: ovnha("accept"),
   };
-  return partsOf([refill, isRunning ? [] : START_EMPTY, keep]).map((part) => ({ ...part, needs: "no-backup" }));
+  const steps = {
+    running: keep,
+    stopped: [`For the refill, let your platform create an empty Northbound. ${PROTECT_CHASSIS}`, keep],
+    guarded: [
+      { text: "The disk guard blocks the empty Northbound for the refill until you run {command}.", command: admit },
+      PROTECT_CHASSIS,
+    ],
+  };
+  return partsOf([refill, steps[servers]]).map((part) => ({ ...part, needs: "no-backup" }));
 }
 
 /** For a Kube-OVN database that Neutron shares, if no Northbound backup was restored. */

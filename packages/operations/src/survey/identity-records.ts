@@ -27,8 +27,34 @@ export function presentClusters({ members }: DatabaseObservation): string[] {
   return [...new Set(joined.flatMap((seen) => clusterIdOf(seen) ?? []))].sort();
 }
 
-/** Returns the newest acceptance on the members. */
-export function acceptanceOf({ members }: DatabaseObservation): Acceptance | undefined {
+/** Returns the newest acceptance on the members. An admitted bootstrap counts as one. */
+export function acceptanceOf(seen: DatabaseObservation): Acceptance | undefined {
+  return admittedAcceptance(seen) ?? storedAcceptance(seen);
+}
+
+/**
+ * Returns the acceptance that follows from an admitted bootstrap, until somebody has stored it. The new cluster must be the only one
+ * on the members: beside a survivor of the old cluster, the operator has to choose.
+ */
+export function admittedAcceptance(seen: DatabaseObservation): Acceptance | undefined {
+  const starts = seen.members.flatMap((member) => {
+    const start = diskOf(member)?.admittedStart;
+    return start === undefined ? [] : { ...start, clusterId: clusterIdOf(member) };
+  });
+  if (starts.length === 0) return undefined;
+  const [clusterId, second] = presentClusters(seen);
+  const [first] = starts.filter((start) => start.clusterId === clusterId).sort((a, b) => a.atMs - b.atMs);
+  if (clusterId === undefined || second !== undefined || first === undefined) return undefined;
+  // A member can also use its admission to join the old cluster again.
+  if (first.replaces.includes(clusterId)) return undefined;
+  const stored = storedAcceptance(seen);
+  const isOutdated =
+    stored !== undefined && stored.acceptedMs > first.atMs && !first.replaces.includes(stored.clusterId);
+  if (stored?.clusterId === clusterId || isOutdated) return undefined;
+  return { version: 1, clusterId, acceptedMs: first.atMs, replaces: first.replaces };
+}
+
+function storedAcceptance({ members }: DatabaseObservation): Acceptance | undefined {
   const all = members.flatMap((seen) => diskOf(seen)?.identity?.accepted ?? []);
   return all.sort((a, b) => b.acceptedMs - a.acceptedMs)[0];
 }

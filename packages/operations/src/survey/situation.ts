@@ -8,6 +8,7 @@ import {
   majorityOf,
   type Site,
   viewDatabase,
+  weightOf,
 } from "@ovnha/cluster/internal/core";
 import type { DatabaseEvidence } from "@ovnha/cluster/internal";
 import { clustersOf, hasLeader } from "./clusters.ts";
@@ -84,7 +85,9 @@ export function situationsOf(site: Site, observation: Observation, evidence: Evi
 }
 
 function isServing({ leader, judged }: Situation): boolean {
-  return leader !== undefined && judged.verdict.health !== "critical";
+  // A blocked member is only missing, like any stopped one.
+  const faults = judged.verdict.findings.filter(({ code }) => code !== "guard-blocked");
+  return leader !== undefined && !faults.some((finding) => weightOf(finding) === "critical");
 }
 
 function serversOf(site: Site, key: DatabaseKey, seen: DatabaseObservation, options: Evidence): Server[] {

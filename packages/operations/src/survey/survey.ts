@@ -131,6 +131,8 @@ export interface Survey {
   readonly setAside?: readonly SourceFacts[] | undefined;
   /** Those that could not be copied to this machine. */
   readonly unread?: readonly UnreadFile[] | undefined;
+  /** Why the site's backups could not be searched, if a database needs one. */
+  readonly backupFailure?: string | undefined;
   /** Clusters of which the operator has said that they are meant to be as they are. */
   readonly accepted?: readonly string[] | undefined;
   /** Whether ovn-northd has ever written to this Northbound database. Undefined if that was not asked, or is not known. */
@@ -158,6 +160,7 @@ export type Evidence = JudgeOptions &
     | "handMade"
     | "setAside"
     | "unread"
+    | "backupFailure"
     | "accepted"
     | "notices"
   > & {

@@ -16,6 +16,7 @@ import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { replaceFile } from "@ovnha/client/util/edge/files";
+import { needsAdmission, withAdmission, withoutIds } from "../admission.ts";
 import { blockingVerdict, type Whereabouts } from "../guard-verdict.ts";
 import { formatRemembered, IDENTITY_PATH, parseRemembered, type Remembered, type RememberedFile } from "../identity.ts";
 import { type Mount, mountOf, parseMounts } from "../mounts.ts";
@@ -28,6 +29,7 @@ import {
   checkFolders,
   type StalePid,
 } from "../verdict.ts";
+import { readAdmission, useAdmission } from "./admission.ts";
 import { type Inspector, localInspector, remoteInspector } from "./inspector.ts";
 import { leaveVerdict } from "./leave-verdict.ts";
 import { inspectRam } from "./ram.ts";
@@ -51,8 +53,8 @@ export interface CheckDirectoriesOptions {
   /** With `remember`: writes it although the identity has changed, such as after a restore. */
   readonly replace?: boolean | undefined;
   /**
-   * Leaves the verdict beside each database file, where `doctor` and the keeper take it for the disk guard's. Set it only if the
-   * result decides whether the servers start. It has no effect on another host.
+   * Leaves the verdict beside each database file, where `doctor` and the keeper take it for the disk guard's, and uses up an
+   * operator's admission. Set it only if the result decides whether the servers start. It has no effect on another host.
    */
   readonly leaveVerdict?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -123,10 +125,18 @@ export async function checkMember(
   // A question that was canceled must not count as "does not exist".
   if (signal?.aborted === true)
     throw new BackupError("ABORTED", "the directory check was canceled", { cause: signal.reason });
-  const found = checkFolders(rules, facts);
+  const servers: CheckedServer[] = [];
+  for (const [index, key] of keys.entries()) {
+    const [{ file }, state] = [layouts[index]!, databaseFiles[index]!];
+    const paths = [...placesFor([key]).rules.map(({ path }) => path), file];
+    const lines = await readAdmission(inspector, identity, file);
+    const admission = lines !== undefined && needsAdmission(state, lines) ? lines : undefined;
+    servers.push({ key, file, paths, isMissing: state.state === "missing", admission });
+  }
+  let found = checkFolders(rules, facts);
+  for (const { admission, file, paths } of servers) if (admission) found = withAdmission(found, file, paths);
   const refusalsOf = (key: DatabaseKey): CheckFinding[] => {
-    const own = placesFor([key]);
-    const paths = [...own.rules.map(({ path }) => path), ...own.layouts.map(({ file }) => file)];
+    const { paths = [] } = servers.find((server) => server.key === key) ?? {};
     return found.findings.filter(({ severity, path }) => severity === "refuse" && paths.includes(path));
   };
   const fitDatabases = keys.filter((key) => refusalsOf(key).length === 0);
@@ -134,9 +144,9 @@ export async function checkMember(
   const isExcused = options.together === true && fitDatabases.length > 0;
   const verdict = { ...(isExcused ? withWarningsOnly(found) : found), fitDatabases };
   if (options.leaveVerdict === true && inspector.isHere)
-    for (const [index, key] of keys.entries()) {
-      const { file } = layouts[index]!;
-      const isMissing = databaseFiles[index]?.state === "missing";
+    for (const server of servers) {
+      const { key, file, isMissing } = server;
+      if (verdict.fit) await spendAdmission(server, resolve(identity), inspector);
       const before = isMissing ? facts.remembered?.files.find(({ path }) => path === file) : undefined;
       const now = before && (await whereabouts(inspector, folderOf(file), mounts).catch(() => undefined));
       // A server can also be blocked by the other database's fault.
@@ -173,6 +183,30 @@ export async function checkMember(
     const finding = { code: "NOT_REMEMBERED", severity: "warn", path, message, remedy } as const;
     return { ...verdict, findings: [...verdict.findings, finding], remembered: false };
   }
+}
+
+/** One of the servers that are checked. `paths` are its file and its directories. */
+type CheckedServer = {
+  readonly key: DatabaseKey;
+  readonly file: string;
+  readonly paths: readonly string[];
+  readonly isMissing: boolean;
+  /** The lines of the admission that this start needs, if there is one. */
+  readonly admission: readonly string[] | undefined;
+};
+
+/** A failure must not block the start. The admission then expires, and an operator has to accept the new cluster. */
+async function spendAdmission(
+  { key, file, admission }: CheckedServer,
+  identity: string,
+  inspector: Inspector,
+): Promise<void> {
+  if (admission === undefined) return;
+  const forgetIds = async (): Promise<void> => {
+    const remembered = await readRemembered(inspector, identity);
+    if (remembered) await replaceFile(identity, formatRemembered(withoutIds(remembered, file)), { mode: 0o640 });
+  };
+  await Promise.allSettled([useAdmission(identity, file, key, admission), inTurn(identity, forgetIds)]);
 }
 
 function withWarningsOnly(verdict: CheckVerdict): CheckVerdict {

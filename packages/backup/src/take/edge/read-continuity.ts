@@ -110,7 +110,7 @@ async function readServed(
 
 /** Returns the latest acceptance in the backup directory, on the members or in the saved state. */
 async function findAcceptance(
-  { database, clusterId }: RunningDatabase,
+  { database, clusterId, isChosen }: RunningDatabase,
   { site, directories: [directory], acceptedMs, signal }: ContinuityOptions,
 ): Promise<LossAcceptance | undefined> {
   const noted = directory === undefined ? undefined : await readAcceptance(directory, database);
@@ -126,7 +126,12 @@ async function findAcceptance(
   const records = [noted, ...onMembers, ...(await readClusterNotes(directory))]
     .filter((record) => record !== undefined)
     .filter((record) => record.clusterId === clusterId);
-  const atMs = Math.max(acceptedMs ?? 0, ...records.map((record) => record.acceptedMs ?? 0));
+  // Until a keeper has stored it, the acceptance of an admitted bootstrap consists of the guards' receipts.
+  const receipts = (isChosen === true ? (seen?.databases[0]?.members ?? []) : [])
+    .flatMap((member) => diskOf(member)?.admittedStart ?? [])
+    .filter(({ replaces }) => clusterId !== undefined && !replaces.includes(clusterId));
+  const admittedMs = records.length === 0 ? receipts.map((receipt) => receipt.atMs) : [];
+  const atMs = Math.max(acceptedMs ?? 0, ...admittedMs, ...records.map((record) => record.acceptedMs ?? 0));
   if (atMs === 0) return undefined;
   const { rows, index, nbCfg } = records.find((record) => record.acceptedMs === atMs) ?? {};
   return { atMs, counted: rows && { rows }, index, nbCfg };

@@ -2,6 +2,7 @@
 import { ClusterError } from "../../error.ts";
 import type { DiskFacts } from "../types.ts";
 import { baseName, folderOf } from "../../site/profile.ts";
+import { isOpenAdmission, parseReceipt } from "./admission.ts";
 import { parseGuardVerdict } from "./guard-verdict.ts";
 import { parseIdentityRecords } from "./identity-records.ts";
 import { parseSpace, usableBytes } from "./usable-space.ts";
@@ -55,12 +56,31 @@ export function readHostReport(text: string, path: string, isPod: boolean, seesN
   const [copyPath, seconds] = /^.*\.backup-(\d{10})\b.*$/.exec(lines("copy")[0] ?? "") ?? [];
   const copy = copyPath === undefined ? {} : { copy: { path: copyPath, madeMs: Number(seconds) * 1_000 } };
   const identity = parseIdentityRecords(lines("site")[0], lines("accepted")[0]);
-  const guard = parseGuardVerdict(lines("guard"), lines("boot")[0]);
   return {
     stat,
     pid,
     clockMs,
-    facts: { ...server, ...stale, ...copy, ...(identity && { identity }), ...(guard && { guard }), ...spaceOf(lines) },
+    facts: {
+      ...server,
+      ...stale,
+      ...copy,
+      ...(identity && { identity }),
+      ...guardFactsOf(lines, clockMs),
+      ...spaceOf(lines),
+    },
+  };
+}
+
+function guardFactsOf(
+  lines: Lines,
+  clockMs: number = Number.NaN,
+): Pick<DiskFacts, "guard" | "hasOpenAdmission" | "admittedStart"> {
+  const guard = parseGuardVerdict(lines("guard"), lines("boot")[0]);
+  const admittedStart = parseReceipt(lines("receipt"), Number(lines("used")[0]) * 1_000, clockMs);
+  return {
+    ...(guard && { guard }),
+    ...(isOpenAdmission(lines("admission"), clockMs) && { hasOpenAdmission: true }),
+    ...(admittedStart && { admittedStart }),
   };
 }
 

@@ -8,14 +8,14 @@ const STAMP = "%d:%i %f %s %Y %z %u";
 
 /**
  * Arguments: the database file, the control socket, the file's stamp at the last reading, the offset up to which it is known, the
- * most bytes to send, and the file with the disk guard's verdict. Prints lines that begin with a word, up to "end"; see
+ * most bytes to send, and the disk guard's verdict, receipt and admission. Prints lines that begin with a word, up to "end"; see
  * `readHostReport`. If the file has gained bytes, and not too many, a line with an offset follows, and then the bytes from there on.
  * It starts three programs if a server has the file open, and otherwise a dozen, however many servers the host has. Each identity
- * record adds one, and so does the verdict.
+ * record adds one, and so does each file of the guard.
  */
 export const REPORT_SCRIPT: string = `
 LC_ALL=C QUOTING_STYLE=literal; export LC_ALL QUOTING_STYLE
-file=$1 control=$2 before=$3 known=$4 most=$5 verdict=$6
+file=$1 control=$2 before=$3 known=$4 most=$5 verdict=$6 receipt=$7 admission=$8
 die() { printf '%s\\n' "$*" >&2; exit 1; }
 tag() { while IFS= read -r line; do printf '%s %s\\n' "$1" "$line"; done; }
 finish() {
@@ -74,10 +74,10 @@ for kind in site accepted; do
   [ -f "$record" ] && [ ! -L "$record" ] && text=$(exec head -c ${RECORD_BYTES_MAX} -- "$record") || continue
   case $text in *[[:cntrl:]]*) ;; *) printf '%s %s\\n' "$kind" "$text" ;; esac
 done
-if [ -f "$verdict" ] && [ ! -L "$verdict" ] && read -r boot < ${BOOT_ID_PATH}; then
-  echo "boot $boot"
-  head -c ${VERDICT_BYTES_MAX} -- "$verdict" | tag guard
-fi
+show() { [ -f "$2" ] && [ ! -L "$2" ] && head -c ${VERDICT_BYTES_MAX} -- "$2" | tag "$1"; }
+show guard "$verdict" && read -r boot < ${BOOT_ID_PATH} && echo "boot $boot"
+show receipt "$receipt" && stat -c 'used %Y' -- "$receipt"
+show admission "$admission"
 date '+clock %s'
 stat -f -c 'space %i ${SPACE_FORMAT} %T' -- "$folder/" /
 [ "$found" != none ] || stat -c 'owner %u' -- "$folder/"

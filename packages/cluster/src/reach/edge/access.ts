@@ -27,12 +27,12 @@ export function accessesOf(site: Site): MemberAccess[] {
     const host = placeOf(member, "host");
     const isOwnFile = (path = ""): boolean =>
       host.kind === "local" ? files.indexOf(path) === files.lastIndexOf(path) : host.kind !== "none";
-    const reach = ({ remote, address, isRelay, file, ...rest }: DatabaseAccess): DatabaseAccess => ({
+    const reach = ({ remote, address, isRelay, file, identityFile, ...rest }: DatabaseAccess): DatabaseAccess => ({
       remote,
       ...(address === undefined ? {} : { address }),
       ...(isRelay === true ? { isRelay } : {}),
       ...(isUnreachable(rest.control) ? {} : rest),
-      ...(isOwnFile(file) ? { file } : {}),
+      ...(isOwnFile(file) ? { file, identityFile } : {}),
     });
     const runner = isDirect(tools) || tools.kind === "none" ? undefined : runnerOf(tools);
     const own = Object.fromEntries(member.serves.map((key) => [key, reach(accessOf(site, member, key))]));
@@ -77,6 +77,7 @@ function accessOf(site: Site, member: SiteMember, key: DatabaseKey): DatabaseAcc
     control: controlSocket,
     logFile,
     file,
+    identityFile: site.identity,
     ...prefixOf(databases[key]),
   };
 }

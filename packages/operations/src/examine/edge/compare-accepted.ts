@@ -46,7 +46,8 @@ export async function compareAccepted(
   return { database, kept: own.data, givenUp, unread, needsRecovery: isClustered && unserved.length > 0, starts };
 }
 
-function startCommands(site: Site, database: string, name: string): AcceptedDatabase["starts"] {
+/** Returns the shell commands that start a member's server of a database. */
+export function startCommands(site: Site, database: string, name: string): AcceptedDatabase["starts"] {
   const key = keyOfDatabase(database);
   const commands = (key && memberOf(site, name)?.databases[key].start) ?? [];
   const at = site.profile.commandsAt === "member" ? name : "this machine";

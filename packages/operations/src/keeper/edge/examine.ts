@@ -11,6 +11,7 @@ import { publishIdentity } from "../../memory/edge/publish.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { surveyForRepair } from "../../planners/recover/edge/survey-recovery.ts";
 import { outlineRecovery } from "../../planners/recover/plan.ts";
+import { describeAdmissions } from "../../survey/admission.ts";
 import { surveyHosts } from "../../survey/edge/hosts.ts";
 import { withNorthbounds } from "../../survey/edge/northbounds.ts";
 import { OffsiteBackups } from "../../survey/edge/offsite-backups.ts";
@@ -18,6 +19,7 @@ import { placesOf } from "../../survey/edge/places.ts";
 import type { SearchedSite } from "../../survey/edge/site-backups.ts";
 import { type ComparedLogs, SiteFiles } from "../../survey/edge/site-files.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
+import { presentClusters } from "../../survey/identity-records.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clusterNotes } from "../cluster-notes.ts";
@@ -38,8 +40,12 @@ export type Facts = Omit<KeeperFacts, "actions"> & Activity;
 /** A server that takes longer to answer a poll counts as changed, and the full examination follows. In ms. */
 const POLL_MS = 1_000;
 
+type Options = MemoryOptions & {
+  readonly onEvent?: ((event: { readonly event: "warning"; readonly text: string }) => void) | undefined;
+};
+
 export class KeeperExaminer {
-  readonly #options: MemoryOptions;
+  readonly #options: Options;
   readonly #state: SavedState;
   readonly #identity: IdentityCheck;
   #doubts: Pick<Facts, "doubts" | "isNew"> = {};
@@ -48,8 +54,9 @@ export class KeeperExaminer {
   #files: SiteFiles | undefined;
   readonly #logs: ComparedLogs = new Map();
   #isWritingNotes = false;
+  #admissionFailures = "";
 
-  constructor(options: MemoryOptions, state: SavedState) {
+  constructor(options: Options, state: SavedState) {
     this.#options = options;
     this.#state = state;
     this.#identity = new IdentityCheck(options);
@@ -78,6 +85,7 @@ export class KeeperExaminer {
     ]);
     // Row counts are out of date once files have been moved, as by another keeper, or the members have changed.
     if (this.#previous === undefined || fileClusters(sample) !== fileClusters(this.#previous)) this.#files = undefined;
+    await this.#followAdmissions(site, sample);
     const { before, history, verdict, notices } = await this.#identify(site, sample);
     this.#history = history;
     this.#previous = sample;
@@ -105,7 +113,7 @@ export class KeeperExaminer {
       observed,
       workloadUid,
       kubernetes,
-      ...activity,
+      ...withAdmissions(activity, site, sample),
       ...this.#doubts,
     };
   }
@@ -146,7 +154,16 @@ export class KeeperExaminer {
       readActivity(site, this.#state),
       this.#readMasters(site, survey),
     ]);
-    return { ...survey, ...activity, ...this.#doubts, volumes, observed, workloadUid, kubernetes };
+    const others = withAdmissions(activity, site, survey.observation);
+    return { ...survey, ...others, ...this.#doubts, volumes, observed, workloadUid, kubernetes };
+  }
+
+  /** The next round repeats a write that has failed, and warns only if the failure is another one. */
+  async #followAdmissions(site: Site, sample: Observation): Promise<void> {
+    const failures = (await this.#memory(site).followAdmissions(sample)).join("; ");
+    if (failures !== "" && failures !== this.#admissionFailures)
+      this.#options.onEvent?.({ event: "warning", text: `after the admitted bootstrap: ${failures}` });
+    this.#admissionFailures = failures;
   }
 
   async #readMasters(site: Site, facts: Pick<Facts, "observation" | "history">): Promise<Facts["kubernetes"]> {
@@ -208,6 +225,15 @@ export class KeeperExaminer {
   #memory(site: Site): KeeperMemory {
     return new KeeperMemory(site, this.#options);
   }
+}
+
+/**
+ * An admitted reinstallation is an operation like any other, so the keeper does not even start a server. A split brain is the
+ * exception: the keeper must then alert, and `same-installation` keeps it from acting.
+ */
+function withAdmissions(activity: Activity, site: Site, observation: Observation): Activity {
+  if (observation.databases.some((seen) => presentClusters(seen).length > 1)) return activity;
+  return { ...activity, otherOperation: activity.otherOperation ?? describeAdmissions(site, observation) };
 }
 
 /** Returns what the client ports show of each server, without the log index, which grows with every write. */

@@ -1,6 +1,7 @@
 /** The saved state of a site, as the keeper's examination uses it. */
 import type { History, Observation } from "@ovnha/cluster/core";
 import { EMPTY_DATABASE, emptyHistory, type Site } from "@ovnha/cluster/internal/core";
+import { settleAdmissions } from "../../memory/edge/admissions.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
 import { followClusters } from "../../survey/edge/records.ts";
 import { trackSite } from "../../survey/relays.ts";
@@ -44,6 +45,16 @@ export class KeeperMemory extends SiteMemory {
       if (this.#options.stateFolder !== undefined) await this.recordCluster(database, clusterId);
     }
     return { ...history, databases };
+  }
+
+  /** Stores the clusters that admitted bootstraps have created as the site's own. Returns one message for each failure. */
+  async followAdmissions(observation: Observation): Promise<string[]> {
+    const { stateFolder, signal } = this.#options;
+    const forgetful = { folder: "", recall: async () => ({ history: emptyHistory() }), recordAccepted: async () => {} };
+    return await settleAdmissions(this.#site, observation, {
+      memory: stateFolder === undefined ? forgetful : this,
+      signal,
+    });
   }
 
   /** Hides the keeper's own last decision. Its alert would otherwise count as a critical fault, and so never end. */

@@ -27,7 +27,7 @@ type SavedState = {
   recordAccepted(database: string, known: KnownCluster, replaces: readonly string[]): Promise<void>;
 };
 
-type StoreOptions = {
+export type StoreOptions = {
   readonly memory: SavedState;
   /** Changes only the saved state. */
   readonly isLocal?: boolean | undefined;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { downloadBackups } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster/internal/core";
 import { CHART_BACKUPS_PREFIX, reachChartVolumes } from "@ovnha/cluster/internal";
+import type { SearchedSite } from "../../survey/edge/site-backups.ts";
 import { stateFolder } from "./state-files.ts";
 
 export type ChartBackupOptions = {
@@ -21,8 +22,8 @@ export type ChartBackupOptions = {
  * Copies the chart's recent backups and the keeper's emergency backups to this machine, and returns the site with the copy as
  * its `backups`. Read from that directory only: older files in it are removed.
  *
- * The site is returned unchanged if its own backup directory exists here, if the chart is not installed, or if the copy fails.
- * A failure is only reported to `onNote`, because most recoveries need no backup.
+ * The site keeps its `backups` if that directory exists here, if the chart is not installed, or if the copy fails. Most recoveries
+ * need no backup, so a failure is only reported to `onNote`, and by a plan that finds no data.
  */
 export async function withChartBackups(site: Site, options: ChartBackupOptions = {}): Promise<Site> {
   const { atMs, signal, onNote } = options;
@@ -44,6 +45,7 @@ export async function withChartBackups(site: Site, options: ChartBackupOptions =
       onNote?.(
         `this machine has an earlier copy of the backups, which you can pass to \`ovnha restore\`: ${join(parent, name)}`,
       );
-    return site;
+    const searched: SearchedSite = { ...site, backupFailure: (error as Error).message };
+    return searched;
   }
 }

@@ -4,6 +4,7 @@ import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/in
 import { isSameAddress, namesOf, ownerOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation } from "../../survey/situation.ts";
 import { ask, type ManualRepair } from "./repair.ts";
+import { askAboutStrayWriter } from "./stray-writer.ts";
 
 /** Whether ssh, sudo or Kubernetes has refused this user. */
 export function isDenied({ view: { seen } }: Server): boolean {
@@ -92,9 +93,13 @@ export function findContradiction(situation: Situation, server: Server): ManualR
   }
   if (state === "unknown") {
     const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
-    const detail = `cannot determine whether the server is running (${reason[0]?.message ?? "no access to its host"})`;
+    const failure = reason[0]?.message ?? "no access to its host";
+    const detail = `cannot determine whether the server is running (${failure})`;
     const remedy = unknownStatusRemedy(situation, server);
-    return ask(server, "status unknown (no access or no response)", "MEMBER_UNREACHABLE", remedy, detail);
+    return (
+      askAboutStrayWriter(situation, server, failure, remedy) ??
+      ask(server, "status unknown (no access or no response)", "MEMBER_UNREACHABLE", remedy, detail)
+    );
   }
   if (state !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))
     return ask(server, "not responding to ovnha, but still in contact with other members", "NOT_SILENT", [

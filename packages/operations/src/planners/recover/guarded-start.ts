@@ -1,8 +1,8 @@
 /** Keeps a recovery from starting a server that the disk guard would block. */
-import { joinSentences, ovnha } from "@ovnha/cluster/internal";
+import { blockingGuardOf, joinSentences, ovnha } from "@ovnha/cluster/internal";
 import { hostFacts } from "../../survey/facts.ts";
 import { type GuardRefusal, guardRefusal } from "../../survey/guard.ts";
-import type { Server } from "../../survey/server.ts";
+import { namesOf, type Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 
@@ -26,6 +26,21 @@ export function requireGuard(situation: Situation, repair: MemberRepair): Member
   const remedy = situation.leader === undefined ? joinSentences(accept, restore) : accept;
   const detail = `the disk guard blocks the start: ${refusal.message}`;
   return ask(server, "blocked by the disk guard", "CANNOT_START", remedy, detail);
+}
+
+/** Returns one line about the servers that their guards have blocked. It quotes one guard, because the others usually say the same. */
+export function describeBlocked({ servers }: Situation): string[] {
+  const blocked = servers.filter(({ view }) => blockingGuardOf(view) !== undefined);
+  // A plain wipe is the least surprising reason.
+  const quoted = blocked.find(({ disk }) => disk?.guard?.verdict === "refused") ?? blocked[0];
+  if (quoted === undefined) return [];
+  const where = blocked.length > 1 ? ` on ${quoted.name}` : "";
+  return [`${namesOf(blocked)}: blocked by the disk guard, which says${where}: "${quoted.disk?.guard?.message}"`];
+}
+
+/** Returns whether a guard would keep a member without a file from bootstrapping this database. */
+export function isGuarded({ key, options, servers }: Situation): boolean {
+  return servers.some(({ name, disk }) => (disk?.guard ?? hostFacts(options.hosts, name, key)?.guarded) !== undefined);
 }
 
 function refusalOf({ key, options, servers }: Situation, server: Server): GuardRefusal | undefined {

@@ -70,7 +70,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   if (options.uniqueRows?.[clusterId]?.[situation.clusterId ?? ""]?.count === 0 && hasOwn && !isServingRival)
     return discard("in another cluster, whose named rows the site's cluster has too", `${content} of ${what}`);
   if (isAccepted(situation, "SECOND_CLUSTER", clusterId))
-    return discard("in a second cluster (split brain)", `${content} of ${what}`);
+    return discard(outsiderProblem(situation), `${content} of ${what}`);
   if (situation.consented.includes(clusterId))
     return discard("in a cluster that an operator has given up", `${content} of ${what}`);
   return withRival(askAboutCluster(situation, server, clusterId, `${content} of ${what}`), clusterId);
@@ -100,7 +100,14 @@ function askAboutCluster(situation: Situation, server: Server, id: string, conte
     return question("in the pre-rebuild cluster, which may have extra writes", detail, remedy, flags);
   }
   const detail = `but the expected cluster is ${own}${whyExpected(situation)}. Their data cannot be merged`;
-  return question("in a second cluster (split brain)", detail, remedy, flags);
+  return question(outsiderProblem(situation), detail, remedy, flags);
+}
+
+/** A split brain needs two sides. After a wipe of all members, the site's cluster is only in the backups. */
+function outsiderProblem({ servers, clusterId = "" }: Situation): string {
+  return clustersOf(servers).has(clusterId)
+    ? "in a second cluster (split brain)"
+    : "has other data in place of the site's cluster";
 }
 
 const REASONS = {

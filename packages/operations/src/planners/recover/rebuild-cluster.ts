@@ -12,6 +12,7 @@ import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.t
 import { isDenied, isToolMissing } from "./contradictions.ts";
 import { type Diagnosis, refuse } from "./diagnosis.ts";
 import { askAboutEmptyBackup } from "./empty-backup.ts";
+import { isGuarded } from "./guarded-start.ts";
 import { ask, isBlockedBy, type MemberRepair, questionsOf } from "./repair.ts";
 import { unusedFiles } from "./unused-files.ts";
 import { guardNewerFile } from "./newer-file.ts";
@@ -186,6 +187,11 @@ const NAME_BACKUPS: Advice = {
   needs: "site-file",
 };
 
+const REACH_BACKUPS: Advice = {
+  text: "a backup may well exist. Make the backups readable from this machine and try again, or copy one here and run {command}",
+  command: ovnha("restore", "FILE"),
+};
+
 function noContent(situation: Situation): PlanFinding {
   const { options, key } = situation;
   const other = options.backups?.find(({ database }) => database === key);
@@ -206,11 +212,23 @@ function noContent(situation: Situation): PlanFinding {
     ],
   ].filter((remedy) => remedy !== undefined);
   const isRunning = situation.servers.some(({ state }) => state === "answers");
-  const sources = remedies.length > 0 ? remedies : [NAME_BACKUPS];
+  const servers = isRunning ? "running" : isGuarded(situation) ? "guarded" : "stopped";
+  const { backupFailure } = options;
+  const sources = backupFailure === undefined ? remedies : [REACH_BACKUPS, ...remedies];
+  const backups =
+    backupFailure === undefined
+      ? "no backup of this cluster was found"
+      : `the backups could not be read (${backupFailure})`;
   return {
     code: "NO_FILE",
-    text: "no member has a usable database file, and no backup of this cluster was found",
-    ...advised(joinSentences(...sources, backupLocation(situation), withoutBackup(key, isRunning))),
+    text: `no member has a usable database file, and ${backups}`,
+    ...advised(
+      joinSentences(
+        ...(sources.length > 0 ? sources : [NAME_BACKUPS]),
+        backupLocation(situation),
+        withoutBackup(key, servers),
+      ),
+    ),
   };
 }
 

@@ -19,7 +19,7 @@ export function adviceWithoutOriginal(situation: Situation, id: string): Sentenc
       "with the newest backup from before the loss",
     ],
     backupLocation(situation),
-    withoutBackup(key, true),
+    withoutBackup(key, "running"),
   );
 }
 

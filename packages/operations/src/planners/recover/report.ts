@@ -9,6 +9,7 @@ import type { Situation } from "../../survey/situation.ts";
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import { comparisonOf } from "./comparison.ts";
 import { type Diagnosis, isUnidentified } from "./diagnosis.ts";
+import { describeBlocked } from "./guarded-start.ts";
 import { unusedFiles } from "./unused-files.ts";
 import { aboutMembers, manualRemedy, type MemberRepair } from "./repair.ts";
 import { askAboutUnlistedLeader, findStaleIds } from "./stale-ids.ts";
@@ -58,6 +59,7 @@ function problemsOf(diagnosis: Diagnosis, outcome: Outcome): string[] {
   return [
     ...(leader === undefined ? [outageOf(diagnosis)] : []),
     ...memberProblems(repairs),
+    ...describeBlocked(diagnosis),
     ...crashesOf(diagnosis, repairs),
     ...(staleIds.length === 0
       ? []

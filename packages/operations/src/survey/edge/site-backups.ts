@@ -19,6 +19,8 @@ import type { OffsiteBackups } from "./offsite-backups.ts";
 export type SearchedSite = Site & {
   /** The directory of the site file, if `backups` was replaced with another, such as a keeper's emergency directory. */
   readonly configuredBackups?: string | undefined;
+  /** Why the Helm chart's backups could not be copied to this machine. */
+  readonly backupFailure?: string | undefined;
   /** Set if a survey may download from the off-site copy. */
   readonly bucket?: OffsiteBackups | undefined;
 };

@@ -25,6 +25,7 @@ import type { OffsiteBackups, OffsiteRequest } from "./offsite-backups.ts";
 import type { Places } from "./places.ts";
 import { clusterBackupsIn, continuityOf, isServing, type SearchedSite, siteCatalogue } from "./site-backups.ts";
 import { asideFiles, handMadeOf, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
+import { whyBackupsUnread } from "./unreadable-backups.ts";
 
 type ComparedLog = { readonly question: string; readonly atMs: number; readonly answer: LogComparison | undefined };
 export type ComparedLogs = Map<DatabaseKey, ComparedLog>;
@@ -42,6 +43,7 @@ export class SiteFiles {
   readonly #clusterBackups = new Map<DatabaseKey, ClusterBackups[]>();
   readonly #continuity = new Map<DatabaseKey, { readonly question: string; readonly answer: Continuity }>();
   readonly #logs: ComparedLogs;
+  #backupFailure: string | undefined;
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
   /** By database and cluster ID. `position` is how far the backup had got when it was read. */
@@ -151,6 +153,7 @@ export class SiteFiles {
       clusterBackups: Object.fromEntries(this.#clusterBackups),
       continuity: Object.fromEntries([...this.#continuity].map(([key, { answer }]) => [key, answer])),
       logs: Object.fromEntries([...this.#logs].map(([key, { answer }]) => [key, answer])),
+      backupFailure: this.#backupFailure,
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
       unread: [...this.#setAside.values()].flatMap(({ unread }) => unread).concat(...this.#unreadContinuous.values()),
@@ -199,6 +202,7 @@ export class SiteFiles {
   async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const catalogue = await siteCatalogue(this.#places.site, situation);
     const { continuous, full: backups } = catalogue.sources();
+    this.#backupFailure = await whyBackupsUnread(this.#places.site);
     // While a leader commits, the continuous backup is ahead of every observation, and would be read again each time.
     if (situation.leader === undefined) {
       this.#unreadContinuous.set(situation.key, await unreadContinuousFiles(this.#places.site, situation));

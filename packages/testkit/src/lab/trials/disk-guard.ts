@@ -62,7 +62,45 @@ async function acceptBlockedCluster(lab: Lab): Promise<void> {
   await operator.must("recover", "--yes");
 }
 
+/** Boots a member with an empty disk. Returns whether its Northbound guard has let the server start. */
+async function passesWiped(host: Host): Promise<boolean> {
+  await host.wipe();
+  await host.powerOn();
+  // systemctl fails if a guard blocks a server.
+  await host.run("sh", "-c", "systemctl start ovn-central ovn-ovsdb-server-nb ovn-ovsdb-server-sb; true");
+  return (await host.run("systemctl", "show", "-P", "Result", "ovnha-check-dirs@nb")).trim() === "success";
+}
+
+/** The admitted member joins the old cluster, because the oracle would count a real bootstrap as a loss. */
+async function diagnoseAndAdmit(lab: Lab): Promise<void> {
+  const { operator } = lab;
+  const m3 = lab.member("m3");
+  const doctor = await operator.ovnha(["doctor"]);
+  assert.equal(doctor.code, 2);
+  assert.match(doctor.output, /guard-blocked.*although\s+the\s+same\s+file\s+system/s);
+  assert.equal((await operator.ovnha(["admit", "--yes"])).code, 1, "a bootstrap beside the survivors was admitted");
+  await operator.must("recover", "--yes");
+
+  await operator.must("admit", "--yes");
+  assert.ok(await passesWiped(m3), "the guard has ignored the admission");
+  await lab.connected();
+  assert.doesNotMatch(await m3.run("ls", "/var/lib/ovnha"), /admit/, "the admission was not used up");
+  await operator.must("admit", "--withdraw");
+  assert.doesNotMatch(await lab.member("m1").run("ls", "/var/lib/ovnha"), /admit/);
+  await operator.must("recover", "--yes");
+}
+
 export const DISK_GUARD_TRIALS: Readonly<Record<string, Trial>> = {
+  "guard-admit": {
+    about: "after protect, m3 is wiped; doctor quotes its guard, and after the repair, admit lets it pass another wipe",
+    user: "ops",
+    async damage(lab) {
+      await lab.operator.must("protect", "--yes");
+      await lab.operator.host.run("systemctl", "stop", "ovnha-keep");
+      assert.ok(!(await passesWiped(lab.member("m3"))), "the guard has let a wiped member start");
+    },
+    act: diagnoseAndAdmit,
+  },
   "guard-accept": {
     about: "after protect, the guards remember another Northbound, whose servers stop; accept lets recover start them",
     user: "ops",

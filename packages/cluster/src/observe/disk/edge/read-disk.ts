@@ -16,8 +16,8 @@ type Options = {
 type Place = Pick<Target, "member" | "control"> &
   HostAccess & {
     readonly path: string;
-    /** The file in which a disk guard leaves its verdict. */
-    readonly verdictPath?: string | undefined;
+    /** The disk guard's verdict, its receipt and its admission. */
+    readonly guardFiles?: readonly string[] | undefined;
   };
 
 /** A server replaces its file when it compacts it, and can do so between two commands. */
@@ -47,12 +47,22 @@ export async function readDisk(place: Place, options: Options): Promise<DiskFact
 
 /** The report brings what the file has gained since its last reading. If that fails, the usual transfer follows and says why. */
 async function askHost(place: Place, options: Options): Promise<[HostReport, News | undefined]> {
-  const { runner, path, control = "", verdictPath = "", isPod = false, seesNode } = place;
+  const { runner, path, control = "", guardFiles = [], isPod = false, seesNode } = place;
   const { timeoutMs, signal, fileBytesMax = NEWS_BYTES_MAX } = options;
   const { stat, inspection, seam } = lastReading(place) ?? {};
   const known = inspection === undefined || seam === undefined ? 0 : endOf(inspection) - seam.length;
   const bytesMax = runner.name === "local" ? 0 : Math.floor(Math.min(fileBytesMax, NEWS_BYTES_MAX));
-  const args = ["-c", REPORT_SCRIPT, "ovnha", path, control, stat?.stamp ?? "", `${known}`, `${bytesMax}`, verdictPath];
+  const args = [
+    "-c",
+    REPORT_SCRIPT,
+    "ovnha",
+    path,
+    control,
+    stat?.stamp ?? "",
+    `${known}`,
+    `${bytesMax}`,
+    ...guardFiles,
+  ];
   const chunks: Uint8Array[] = [];
   let received = 0;
   const onStdout = (chunk: Uint8Array): void => {
