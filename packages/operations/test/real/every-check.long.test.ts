@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { observe } from "@ovnha/cluster";
 import { parseSite } from "@ovnha/cluster/internal";
 import { localRunner, type Runner } from "@ovnha/runner";
-import { rawCall, realOvs } from "@ovnha/testkit";
+import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, test } from "vitest";
 import { type ExecuteOptions, planDrill, planKick, planRecovery, type Step, surveySite } from "../../src/index.ts";
@@ -41,6 +41,11 @@ const recoverySteps = async (lab: Loopback) =>
   planRecovery(lab.site, await surveySite(lab.site, { workFolder: join(lab.folder, "work") })).steps;
 const proofs = (lab: Loopback) => proofSteps(lab.site, { members: { nb: lab.members, sb: lab.members } });
 const kill = (lab: Loopback, ...names: string[]) => Promise.all(names.map((name) => lab.server(name).kill()));
+
+async function hasOneIndex(lab: Loopback): Promise<boolean> {
+  const rows = await Promise.all(lab.servers("nb").map((server) => server.row()));
+  return new Set(rows.map((row) => row?.index)).size === 1;
+}
 
 /** Makes the members report a file system without free space. */
 function fullDisk(): ExecuteOptions["runners"] {
@@ -82,6 +87,8 @@ const CASES: Readonly<Record<string, Case>> = {
   "prove.nb": {
     plan: proofs,
     async breaks(lab) {
+      // A follower that has not yet heard of the last commit would make the step fail before its test write.
+      await waitFor(() => hasOneIndex(lab), { what: "the followers to catch up" });
       // For up to two election timers, every server still calls itself connected, and the leader still leads.
       for (const { run } of lab.servers("nb"))
         await rawCall(`unix:${run}.ctl`, "cluster/failure-test", ["stop-raft-rpc"]);
@@ -160,7 +167,8 @@ describe.skipIf(realOvs() === "skip").concurrent("a step that promises a check",
       };
       const broken = { ...impatient(step), acts: true };
       const result = await runSteps(lab.site, [...first, broken], { ...usual, confirm, runners });
-      expect(result).toMatchObject({ outcome: "stopped", step: id, reason: expect.stringMatching(reason) });
+      expect(result).toMatchObject({ outcome: "stopped", step: id });
+      expect(result.outcome === "stopped" && result.reason).toMatch(reason);
     },
   );
 
