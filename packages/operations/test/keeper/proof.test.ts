@@ -33,6 +33,7 @@ test.each([
   ["the continuous backup has died before all members are wiped", 100_011],
   ["the continuous backup lags", 100_104],
   ["a member is still booting when another bootstraps a cluster", 100_079],
+  ["a server hangs after a restore was interrupted", 300_417],
 ])("the keeper does no harm if %s", (_about, seed) => {
   expect(harmedIn(compare([seed], { keeper }).keeper)).toEqual([]);
 });
