@@ -53,7 +53,9 @@ export interface Plan {
   readonly clusterIds?: Readonly<Record<string, string>>;
   /** The clusters that it gives up on purpose, by schema name. Their files are kept. */
   readonly givesUp?: Readonly<Record<string, readonly string[]>>;
-  /** The ids of those among them that were found to be born from wiped disks, and small. */
+  /** Beside each entry of `givesUp`: the last log index that was committed in the cluster that it keeps. */
+  readonly keptIndexes?: Readonly<Record<string, number>>;
+  /** The ids of the given-up clusters that were found to be born from wiped disks, and small. */
   readonly accidental?: readonly string[];
   /** The databases that go back to a file which the operator has chosen over the other files of its cluster, as in a restore. */
   readonly chosen?: readonly string[];

@@ -30,6 +30,8 @@ export interface Succession {
   /** Of a new cluster: its first log index, and the file that it was made from. */
   readonly index?: number | undefined;
   readonly source?: Source | undefined;
+  /** Of a cluster that keeps its ID; see `Plan.keptIndexes`. */
+  readonly keptIndex?: number | undefined;
   /** See `Plan.chosen`. */
   readonly isChosen?: boolean | undefined;
 }
@@ -118,6 +120,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
       to: clusterId,
       index: index.optional(),
       source: sourceSchema.optional(),
+      keptIndex: index.optional(),
       isChosen: z.boolean().optional(),
     }),
   ),
@@ -200,7 +203,7 @@ const NAME_LENGTH_MAX = 300;
 
 /** Returns which cluster the plan puts in the place of which others. Undefined if the members keep what they have. */
 export function successionOf(
-  { kind, steps, clusterIds, givesUp, accidental, chosen }: Plan,
+  { kind, steps, clusterIds, givesUp, keptIndexes, accidental, chosen }: Plan,
   key: DatabaseKey,
   facts?: PlanState["facts"],
 ): Succession | undefined {
@@ -218,7 +221,9 @@ export function successionOf(
   if (kind === "restore" && converted === undefined && isId(own) && isId(to) && to !== own)
     return { database: key, from: [own, ...others], to, source: { name: "ovn-northd" } };
   if (!isId(to) || converted?.kind !== "convert")
-    return isId(own) && others.length > 0 ? { database: key, from: others, to: own } : undefined;
+    return isId(own) && others.length > 0
+      ? { database: key, from: others, to: own, keptIndex: keptIndexes?.[database] }
+      : undefined;
   const { expect, from: path } = converted;
   const fetched = actions.find((action) => action.kind === "fetch" && action.to === path);
   const name = fetched?.kind === "fetch" && fetched.at !== HERE ? `${fetched.at}:${fetched.from}` : path;

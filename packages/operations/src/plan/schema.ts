@@ -235,6 +235,7 @@ const plan = z.looseObject({
   databases: z.array(text),
   clusterIds: z.record(text, text).optional(),
   givesUp: z.record(text, z.array(text)).optional(),
+  keptIndexes: z.record(text, z.number()).optional(),
   accidental: z.array(text).optional(),
   chosen: z.array(text).optional(),
   standalone: z.array(text).optional(),

@@ -1,7 +1,7 @@
 /** Describes the data of one cluster for the permission. */
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { CLOCK_MARGIN_MS, type Cluster, combine, type DatabaseEvidence, isSameLine } from "@ovnha/cluster/internal";
-import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
+import { type PlanRecord, type Succession, unfinishedRecords } from "../plan/record.ts";
 import { clustersOf, hasLeader } from "./clusters.ts";
 import { isAbandonedRestore, wasWrittenSince } from "./commit-point.ts";
 import { hostFacts } from "./facts.ts";
@@ -9,7 +9,7 @@ import type { Acceptance } from "./identity-records.ts";
 import { savedFiles } from "./file-evidence.ts";
 import type { Lineage } from "./lineage.ts";
 import { ownRowsOf } from "./own-rows.ts";
-import type { Server } from "./server.ts";
+import { lastIndexOf, type Server } from "./server.ts";
 import type { ClusterBackups, Evidence } from "./survey.ts";
 
 type Database = {
@@ -249,6 +249,7 @@ export function hasRecordedConsent(
     const isUnfinished = unfinished.includes(record);
     const succession = successions.find(({ database }) => database === key);
     if (succession?.source?.clusterId === id && !isMadeFrom(database, source, id)) return false;
+    if (succession !== undefined && hasGoneBack(database, succession)) return false;
     const isReplaced = succession?.from.includes(id) === true;
     if (!accidental.includes(id) && !(isUnfinished && isReplaced)) return false;
     // An acceptance withdraws the verdict of a plan that took the cluster for a wipe bootstrap.
@@ -267,6 +268,18 @@ export function hasRecordedConsent(
     if (isBack || wasBackedUp || wasWrittenSince(record, servers)) return false;
     return isCommitted || Math.abs(nowMs - atMs) < CONSENT_MS;
   });
+}
+
+/**
+ * The consent was given for the kept cluster as it was then. For example, a plan discards a controller's refill, whose rows the
+ * original has too. It is interrupted, and the original returns to disk snapshots. The refill now has the only copy of some rows.
+ */
+function hasGoneBack({ servers }: Database, { to, keptIndex = 0 }: Succession): boolean {
+  return (
+    clustersOf(servers)
+      .get(to)
+      ?.every((server) => lastIndexOf(server) < keptIndex) === true
+  );
 }
 
 /**

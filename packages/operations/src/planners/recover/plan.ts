@@ -260,18 +260,26 @@ function proofsOf(context: PlanContext, decisions: readonly Decision[], { afterP
 /** Returns which clusters a plan is about, and which it discards. */
 export function clusterFields(
   decisions: readonly Decision[],
-): Pick<Plan, "clusterIds" | "givesUp" | "accidental" | "chosen"> {
+): Pick<Plan, "clusterIds" | "givesUp" | "keptIndexes" | "accidental" | "chosen"> {
   const givesUp = decisions.flatMap((decision) => {
     const ids = new Set(discardOf(decision).servers.flatMap(({ clusterId }) => clusterId ?? []));
     return ids.size === 0 ? [] : [[decision.database, [...ids]] as const];
   });
+  const keptIndexes = decisions
+    .filter((decision) => discardOf(decision).servers.length > 0)
+    .map(({ database, servers, clusterId }) => {
+      const own = servers.filter((server) => server.clusterId === clusterId);
+      return [database, Math.max(0, ...own.map(({ committed }) => committed))] as const;
+    });
   const accidental = decisions.flatMap(bootstrappedIn);
   const chosen = decisions.filter(isRebuilt).flatMap(({ database, outcome }) => (outcome.isChosen ? database : []));
   return {
     clusterIds: Object.fromEntries(
       decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
     ),
-    ...(givesUp.length === 0 ? {} : { givesUp: Object.fromEntries(givesUp) }),
+    ...(givesUp.length === 0
+      ? {}
+      : { givesUp: Object.fromEntries(givesUp), keptIndexes: Object.fromEntries(keptIndexes) }),
     ...(accidental.length === 0 ? {} : { accidental }),
     ...(chosen.length === 0 ? {} : { chosen }),
   };

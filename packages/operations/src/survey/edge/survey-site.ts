@@ -120,6 +120,18 @@ function withRestoreFacts(site: Site, survey: Survey): Survey {
     index,
   }));
   const situations = situationsOf(site, survey.observation, survey);
+  // The file whose rows were counted is the largest, which need not be the newest, or even of the same cluster.
+  const stopped = situations.flatMap(({ key, servers }) =>
+    servers
+      .filter(({ state, file }) => state !== "answers" && file?.format === "clustered")
+      .map(({ name, file }) => ({
+        database: key,
+        what: `${name}'s file ${file?.path}`,
+        rows: {},
+        cid: file?.clusterId,
+        index: file?.lastIndex,
+      })),
+  );
   const timers = situations.flatMap(memberTimers);
   const known = situations.filter(({ isKnown }) => isKnown);
   const clusterIds = Object.fromEntries(
@@ -130,7 +142,7 @@ function withRestoreFacts(site: Site, survey: Survey): Survey {
       (id) => small.includes(id) || (id !== clusterId && rows?.[key]?.[id] === 0 && !accepted?.includes(id)),
     ),
   );
-  const references = [...(hosts.references ?? []), ...aside];
+  const references = [...(hosts.references ?? []), ...stopped, ...aside];
   const relays = findRelays(site, survey.observation, survey);
   const contested = contestedClusters(situations, hosts.sources, survey.observation.endedMs);
   const diverged = hosts.sources.flatMap((source) => {
