@@ -102,7 +102,7 @@ export function continuousEntry({ path, state }: ListedStream): ContinuousEntry 
     database,
     globalRow,
     clusterId,
-    index,
+    index: clusterId === undefined ? undefined : index,
     startMs,
     endMs: currentMs,
     covered: withoutPeriods([{ fromMs: startMs, toMs: currentMs }], gaps),

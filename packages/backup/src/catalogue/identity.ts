@@ -2,11 +2,10 @@
 import { type ClusterEvidence, chooseSiteData, YOUNG_MS } from "@ovnha/cluster/internal";
 import type { IdentityLabel } from "../store/label.ts";
 import { isFromBucket } from "../store/names.ts";
-import type { StreamState } from "../store/stream-state.ts";
-import { type BackedUpCluster, hasSameData } from "./clusters.ts";
+import { type BackedUpCluster, hasSameData, type Subject } from "./clusters.ts";
 import { backupEvidence, isRebuilt, NO_CLUSTER } from "./evidence.ts";
 
-export type ClusterIdentity = Pick<StreamState, "clusterId" | "globalRow">;
+export type ClusterIdentity = Pick<Subject, "clusterId" | "globalRow">;
 
 /** What is known besides the backups. Each list has cluster IDs. */
 export type SiteRecords = {

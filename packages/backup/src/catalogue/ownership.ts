@@ -35,7 +35,7 @@ export function sitePolicy(
   site: ClusterIdentity,
   entries: readonly ContinuousEntry[],
 ): StoredPolicy | undefined {
-  if (stored === undefined || belongsToSite(stored, site)) return stored;
+  if (stored === undefined || belongsToSite({ clusterId: undefined, ...stored }, site)) return stored;
   return siteEntries(entries, { site }).some(({ clusterId }) => clusterId === stored.clusterId) ? stored : undefined;
 }
 

@@ -1,4 +1,5 @@
 /** Compares a continuous backup with the log indexes that the members report. */
+import type { ServerRow } from "@ovnha/cluster/core";
 import { majorityOf } from "@ovnha/cluster/internal/core";
 import { distinctServers, type MemberAnswer, voterCount } from "../take/voters.ts";
 
@@ -12,9 +13,14 @@ export type Checkpoint = {
   readonly currentMs: number | undefined;
 };
 
+/** Returns whether a server has the database of this cluster or, without a cluster ID, a standalone one. */
+export function serves(row: ServerRow | undefined, clusterId: string | undefined): boolean {
+  return clusterId === undefined ? row?.model === "standalone" : row?.cid === clusterId;
+}
+
 /** Returns the highest index that any member of the cluster reports. An isolated leader does not know that it was replaced. */
-export function checkpointOf(reports: readonly MemberReport[], clusterId: string): Checkpoint {
-  const own = reports.filter(({ row }) => row?.cid === clusterId).sort((a, b) => b.askedMs - a.askedMs);
+export function checkpointOf(reports: readonly MemberReport[], clusterId: string | undefined): Checkpoint {
+  const own = reports.filter(({ row }) => serves(row, clusterId)).sort((a, b) => b.askedMs - a.askedMs);
   const leader = own.find(isLeader);
   const majorityMs = majorityAnsweredMs(reports, clusterId);
   return {
@@ -24,8 +30,11 @@ export function checkpointOf(reports: readonly MemberReport[], clusterId: string
 }
 
 /** Returns the latest time at which a majority of the members served a cluster, with or without a leader. */
-export function majorityAnsweredMs(reports: readonly MemberReport[], clusterId: string): number | undefined {
-  const latestFirst = reports.filter(({ row }) => row?.cid === clusterId).sort((a, b) => b.askedMs - a.askedMs);
+export function majorityAnsweredMs(
+  reports: readonly MemberReport[],
+  clusterId: string | undefined,
+): number | undefined {
+  const latestFirst = reports.filter(({ row }) => serves(row, clusterId)).sort((a, b) => b.askedMs - a.askedMs);
   return distinctServers(latestFirst)[majorityOf(Math.max(1, voterCount(reports))) - 1]?.askedMs;
 }
 
@@ -37,9 +46,13 @@ export function isLeader({ row }: MemberAnswer): boolean {
  * Returns the members on which a backup at `index` could resume, the best first. The leader is preferred, because it cannot fall
  * behind a write that it has acknowledged. A member without a quorum is still useful: all that it has applied is committed.
  */
-export function resumeCandidates(reports: readonly MemberReport[], clusterId: string, index: number): MemberReport[] {
+export function resumeCandidates(
+  reports: readonly MemberReport[],
+  clusterId: string | undefined,
+  index: number,
+): MemberReport[] {
   const isAhead = ({ row }: MemberReport): boolean => (row?.index ?? 0) > index;
   return reports
-    .filter(({ row }) => row?.cid === clusterId && row.hasSchema)
+    .filter(({ row }) => serves(row, clusterId) && row?.hasSchema)
     .sort((a, b) => Number(isAhead(b)) - Number(isAhead(a)) || Number(isLeader(b)) - Number(isLeader(a)));
 }

@@ -1,4 +1,5 @@
 /** The keys of the objects in a bucket, which are part of the stored format. Objects with other keys are ignored. */
+import { NO_CLUSTER } from "../catalogue/evidence.ts";
 import { STREAM_DIRECTORY, type StreamState } from "../store/stream-state.ts";
 
 /** The part of a file's state that a key repeats, so that a listing alone is enough to choose files. */
@@ -42,17 +43,19 @@ export function streamSiteKey(name: string): string {
 export function newSegment(name: string, fromBytes: number, toBytes: number, state: StreamState | undefined): Segment {
   const position = state && { currentMs: Math.floor(state.currentMs), index: state.index, clusterId: state.clusterId };
   const range = `${formatOffset(fromBytes)}-${formatOffset(toBytes)}`;
-  const suffix = position === undefined ? "" : `-${position.currentMs}-${position.index}-${position.clusterId}`;
+  const suffix =
+    position === undefined ? "" : `-${position.currentMs}-${position.index}-${position.clusterId ?? NO_CLUSTER}`;
   return { key: `${streamKey(name)}/${range}${suffix}.gz`, fromBytes, toBytes, position };
 }
 
 /** Returns the segment that a key names, or undefined for any other key. */
 export function parseSegmentKey(key: string): Segment | undefined {
-  const [, from, to, currentMs, index, clusterId] = SEGMENT_KEY.exec(key) ?? [];
+  const [, from, to, currentMs, index, cluster] = SEGMENT_KEY.exec(key) ?? [];
   const [fromBytes, toBytes] = [Number(from), Number(to)];
   if (from === undefined || toBytes < fromBytes || toBytes - fromBytes > SEGMENT_BYTES_MAX) return undefined;
+  const clusterId = cluster === NO_CLUSTER ? undefined : cluster;
   const position =
-    clusterId === undefined ? undefined : { currentMs: Number(currentMs), index: Number(index), clusterId };
+    cluster === undefined ? undefined : { currentMs: Number(currentMs), index: Number(index), clusterId };
   return { key, fromBytes, toBytes, position };
 }
 

@@ -11,10 +11,13 @@ export type RetentionPolicy = {
 };
 
 /** The cluster ID and the global row show whose policy it is, in case another site has written to the same store. */
-export type StoredPolicy = RetentionPolicy & { readonly clusterId: string; readonly globalRow?: string | undefined };
+export type StoredPolicy = RetentionPolicy & {
+  readonly clusterId?: string | undefined;
+  readonly globalRow?: string | undefined;
+};
 
 const policySchema: z.ZodType<StoredPolicy> = z.object({
-  clusterId: z.string(),
+  clusterId: z.string().optional(),
   globalRow: z.string().optional(),
   bytesMax: z.number().min(0),
   ageMsMax: z.number().positive().optional(),

@@ -12,7 +12,8 @@ export type StreamState = IdentityLabel & {
   readonly format: "ovnha-stream";
   readonly formatVersion: 1;
   readonly database: string;
-  readonly clusterId: string;
+  /** Undefined for a standalone database. Its `index` only counts the changes in the file. */
+  readonly clusterId: string | undefined;
   /** The UUID of the row in `NB_Global` or `SB_Global`. It survives a rebuild, but not a bootstrap. */
   readonly globalRow?: string | undefined;
   /** The cluster's election timer, if it is known. A restore keeps it. */
@@ -47,11 +48,11 @@ const LAST_DATE_MS = 8.64e15;
 
 const time = z.number().min(0).max(LAST_DATE_MS);
 const count = z.number().int().min(0);
-const stateSchema: z.ZodType<StreamState> = z.object({
+const stateSchema = z.object({
   format: z.literal("ovnha-stream"),
   formatVersion: z.literal(1),
   database: z.string(),
-  clusterId: z.string(),
+  clusterId: z.string().optional(),
   globalRow: z.string().optional(),
   electionTimerMs: count.optional(),
   startMs: time,
@@ -70,7 +71,8 @@ const stateSchema: z.ZodType<StreamState> = z.object({
 /** Parses a state file. Returns undefined for any other text; the database file is then an ordinary standalone file. */
 export function parseStreamState(text: string): StreamState | undefined {
   try {
-    return stateSchema.safeParse(JSON.parse(text)).data;
+    const state = stateSchema.parse(JSON.parse(text));
+    return { ...state, clusterId: state.clusterId };
   } catch {
     return undefined;
   }

@@ -241,9 +241,10 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     expect(backup.reasons()).toEqual(["start", "new-cluster"]);
   });
 
-  test("reports a standalone server", async () => {
+  test("reports several standalone servers, of which any may be the active one", async () => {
     await using server = await startStandalone({ schemas: [SCHEMA] });
-    await using backup = startFollowing(server.remote);
+    await using other = await startStandalone({ schemas: [SCHEMA] });
+    await using backup = startFollowing(`${server.remote},${other.remote}`);
     await backup.problem("UNSUPPORTED");
     expect(await listStreams(backup.into)).toEqual([]);
   });

@@ -53,7 +53,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup in a new directory", 
   test("labels and ends its file when a keeper disowns the cluster", async () => {
     await using cluster = await startCluster({ schema: SCHEMA, members: 1 });
     await using backup = startFollowing(cluster.remote);
-    const { clusterId } = (await expectCurrent(cluster, backup.into)).state;
+    const { clusterId = "" } = (await expectCurrent(cluster, backup.into)).state;
     await writeClusterNotes(backup.into, [{ clusterId, isUnaccepted: true }]);
     await backup.problem("REFUSED");
     await untilLabel(backup.into, "doubtful", undefined);

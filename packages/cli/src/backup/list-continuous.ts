@@ -19,7 +19,9 @@ export function printContinuous(terminal: Terminal, directory: string, streams: 
       out("  DAMAGED\n");
       continue;
     }
-    out(`  ${size(state.syncedBytes)}, cluster ${state.clusterId.slice(0, 8)}, log index ${state.index}\n`);
+    const { clusterId, index, syncedBytes } = state;
+    const origin = clusterId === undefined ? "standalone" : `cluster ${clusterId.slice(0, 8)}, log index ${index}`;
+    out(`  ${size(syncedBytes)}, ${origin}\n`);
     out(`  covers ${dateText(state.startMs)} to ${dateText(state.currentMs)}\n`);
     if (state.doubt !== undefined) print(terminal, `  warning: ${state.doubt}\n`);
     const siblings = streams.filter((other) => other.database === database);

@@ -17,7 +17,7 @@ export interface ObservedCluster {
   readonly unknownServers: readonly string[];
 }
 
-/** By cluster ID. */
+/** By cluster ID, or by {@link standaloneKey}. */
 export type ObservedClusters = Readonly<Record<string, ObservedCluster>>;
 
 const NOTHING_OBSERVED: ObservedCluster = { applied: {}, memberServers: [], unknownServers: [] };
@@ -26,11 +26,11 @@ const SERVERS_MAX = 32;
 
 /** Adds an observation of the clusters that the history knows as the site's own. */
 export function learnClusters(before: ObservedClusters, observation: Observation, history: History): ObservedClusters {
-  const updates = observation.databases.flatMap((observed) => {
+  const updates = observation.databases.flatMap((observed): (readonly [string, ObservedCluster])[] => {
     const { database } = observed;
     const members = raftMembersOf(observed);
     const clusterId = history.databases[database]?.clusterId;
-    if (clusterId === undefined) return [];
+    if (clusterId === undefined) return servingStandalone(database, members, observation.endedMs);
     const past = before[clusterId] ?? NOTHING_OBSERVED;
     const commit = lastCommit(past, clusterId, members, observation.endedMs);
     return [
@@ -47,6 +47,21 @@ export function learnClusters(before: ObservedClusters, observation: Observation
   });
   const others = Object.entries(before).filter(([id]) => !updates.some(([updated]) => updated === id));
   return Object.fromEntries([...others, ...updates].slice(-CLUSTERS_MAX));
+}
+
+/** Returns the name under which a standalone database is observed. Its `commit` has no index, only the time at which it last served. */
+export function standaloneKey(database: string): string {
+  return `standalone ${database}`;
+}
+
+function servingStandalone(
+  database: string,
+  members: readonly MemberObservation[],
+  atMs: number,
+): (readonly [string, ObservedCluster])[] {
+  const isServing = members.length === 1 && members.every((seen) => serverRowOf(seen)?.model === "standalone");
+  const observed = { ...NOTHING_OBSERVED, commit: { index: 0, atMs }, addresses: [] };
+  return isServing ? [[standaloneKey(database), observed]] : [];
 }
 
 /** Returns the record of a cluster that a rebuild has just created and verified. Its files begin at this log index. */

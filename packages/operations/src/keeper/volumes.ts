@@ -46,8 +46,10 @@ export function learnVolumes(before: Volumes, { databases }: Observation, histor
   return news.length === 0 ? before : Object.fromEntries([...Object.entries(before), ...news].slice(-ENTRIES_MAX));
 }
 
+/** A site without a known cluster has its data in a standalone file, if it has any. */
 function isOwn(file: DiskFacts["file"], clusterId: string | undefined): boolean {
-  return file?.format === "clustered" && clusterId !== undefined && file.clusterId === clusterId;
+  if (clusterId === undefined) return file?.format === "standalone";
+  return file?.format === "clustered" && file.clusterId === clusterId;
 }
 
 /** Returns why one of these servers may still have its file on a disk that the keeper does not see. Each needs a proof. */

@@ -5,7 +5,7 @@ import { canPause } from "../../take/can-pause.ts";
 import { type Candidate, chooseMembers, withRemote } from "../../take/choose-member.ts";
 import type { MemberAnswer } from "../../take/voters.ts";
 import type { ClusterIdentity } from "../../catalogue/identity.ts";
-import { isLeader } from "../progress.ts";
+import { isLeader, serves } from "../progress.ts";
 import { silenceLimitMs } from "../snapshot-pace.ts";
 import type { StreamState } from "../../store/stream-state.ts";
 import { Feed } from "./feed.ts";
@@ -18,8 +18,9 @@ export type SnapshotSource = ClusterIdentity & {
   readonly inBatches: boolean;
 };
 
-/** Returns the members of the cluster that has a majority, the best source for a snapshot first. */
+/** Returns the members of the cluster that has a majority, the best source for a snapshot first, or the site's only standalone server. */
 export function snapshotCandidates(answers: readonly MemberAnswer[]): Candidate[] {
+  if (answers.length === 1 && serves(answers[0]?.row, undefined)) return [...chooseMembers(answers).candidates];
   return clusterIdsOf(answers).flatMap((cid) => chooseMembers(answers, { cid }).candidates);
 }
 
@@ -44,8 +45,8 @@ function clusterIdsOf(answers: readonly MemberAnswer[]): string[] {
 /** Explains why `snapshotCandidates` has found no member. */
 export function noSourceError(answers: readonly MemberAnswer[]): BackupError {
   if (answers.every(({ row }) => row !== undefined && row.model !== "clustered"))
-    return new BackupError("UNSUPPORTED", "a continuous backup needs a clustered database", {
-      remedy: "schedule ordinary backups for a standalone server",
+    return new BackupError("UNSUPPORTED", "a continuous backup needs a cluster, or a single standalone server", {
+      remedy: "schedule ordinary backups for a relay, or for an active server with standbys",
     });
   const reasons = answers.map(({ remote, row, problem = "not responding" }) => {
     if (row !== undefined) return `${remote}: ${row.connected ? "responding" : "disconnected from its cluster"}`;
@@ -89,7 +90,7 @@ export type SourceRequest = {
 export async function openSource(job: FollowJob, request: SourceRequest): Promise<SnapshotSource> {
   const { previous, failures, overlaps } = request;
   const { remote } = request.candidate.member;
-  const clusterId = request.candidate.row.cid ?? "";
+  const clusterId = request.candidate.row.cid;
   const silenceMs = silenceLimitMs(previous?.snapshotBytes, failures);
   const feed = new Feed(remote, job.database, { ...job.source().members.way, silenceMs, signal: job.signal });
   try {

@@ -1,5 +1,6 @@
 /** Keeps a continuous backup from following a cluster that is not the site's. */
 import { readdir } from "node:fs/promises";
+import type { Subject } from "../../catalogue/clusters.ts";
 import { listStreams } from "../../catalogue/edge/streams.ts";
 import { describeDoubt, type Identity, labelFor } from "../../catalogue/identity.ts";
 import { BackupError } from "../../error.ts";
@@ -13,6 +14,7 @@ import type { IdentityLabel } from "../../store/label.ts";
 import { isBackupName } from "../../store/names.ts";
 import type { StreamState } from "../../store/stream-state.ts";
 import type { MemberAnswer } from "../../take/voters.ts";
+import { admitStandalone } from "./admit-standalone.ts";
 import type { FollowJob } from "./job.ts";
 
 type Cluster = Omit<RunningCluster, "database">;
@@ -35,10 +37,11 @@ export class ClusterGuard {
   }
 
   /** Returns the label for a new file. @throws BackupError `REFUSED` if the cluster is not the site's */
-  async admit(cluster: Cluster, answers: readonly MemberAnswer[]): Promise<IdentityLabel> {
+  async admit(served: Subject, answers: readonly MemberAnswer[]): Promise<IdentityLabel> {
     const { database, emit } = this.#job;
-    const { clusterId } = cluster;
-    const identity = await this.#identify(cluster, FIRST_BUCKET_MS);
+    const { clusterId } = served;
+    if (clusterId === undefined) return await admitStandalone(served, this.#job);
+    const identity = await this.#identify({ ...served, clusterId }, FIRST_BUCKET_MS);
     if (identity.answer === "no") throw refusal(clusterId, describeDoubt(identity));
     if (identity.evidence === "first" || identity.evidence === "unread") await this.#requireNoRival(clusterId, answers);
     if (identity.answer === "unknown") {
@@ -50,12 +53,14 @@ export class ClusterGuard {
 
   /** Identifies the cluster of the current file again if it has a doubt, or if a keeper's note contradicts its label. */
   async review(state: StreamState): Promise<Identity | undefined> {
-    const noted = await readNote(this.#job.backups, state.clusterId);
-    const question = `${state.clusterId} ${noted}`;
+    const { clusterId } = state;
+    if (clusterId === undefined) return undefined;
+    const noted = await readNote(this.#job.backups, clusterId);
+    const question = `${clusterId} ${noted}`;
     const isDue = question !== this.#lastQuestion || performance.now() >= this.#retryAtMs;
     if (!isDue || (state.doubt === undefined && noted !== false)) return undefined;
     this.#lastQuestion = question;
-    const identity = await this.#identify(state, undefined);
+    const identity = await this.#identify({ ...state, clusterId }, undefined);
     this.#retryAtMs =
       performance.now() + (identity.unread === undefined && identity.answer === "unknown" ? LASTING_MS : this.#retryMs);
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS.max);

@@ -4,6 +4,7 @@ import { BackupError } from "../../error.ts";
 import { RowSession, type RowSessionOptions } from "../../take/edge/row-session.ts";
 import { isObject, persistentColumns } from "../../take/rows.ts";
 import { globalTableOf } from "../../catalogue/identity.ts";
+import { serves } from "../progress.ts";
 import { ReadPacer } from "./read-pacer.ts";
 
 /** The reply to `monitor_cond_since`. If the requested transaction was found, `tables` has the changes since then. */
@@ -39,7 +40,7 @@ export class Feed {
   }
 
   /** Reads the schema, and returns the server's log index. @throws BackupError `NO_SOURCE` if it is in another cluster */
-  async open(clusterId: string): Promise<number> {
+  async open(clusterId: string | undefined): Promise<number> {
     // Otherwise a server that installs a Raft snapshot drops its monitors without a notification.
     await this.#call("set_db_change_aware", [true]);
     const schema = await this.#call("get_schema", [this.#database]);
@@ -49,10 +50,11 @@ export class Feed {
   }
 
   /** Returns a log index up to which a running monitor has delivered all changes. */
-  async readIndex(clusterId: string): Promise<number> {
-    const { cid, index = 0 } = await this.session.serverRow(this.#database, this.session.silenceMs);
-    if (cid === clusterId && !this.#isClosed) return index;
-    throw new BackupError("NO_SOURCE", `${this.session.remote} no longer serves cluster ${clusterId}`);
+  async readIndex(clusterId: string | undefined): Promise<number> {
+    const row = await this.session.serverRow(this.#database, this.session.silenceMs);
+    if (serves(row, clusterId) && !this.#isClosed) return row.index ?? 0;
+    const expected = clusterId === undefined ? "a standalone database" : `cluster ${clusterId}`;
+    throw new BackupError("NO_SOURCE", `${this.session.remote} no longer serves ${expected}`);
   }
 
   /** Returns the UUID of the row in `NB_Global` or `SB_Global`. */

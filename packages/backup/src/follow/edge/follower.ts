@@ -3,6 +3,7 @@ import { mkdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { sameSchema } from "@ovnha/client/internal";
 import { uncoveredPeriods } from "../../catalogue/coverage.ts";
+import { NO_CLUSTER } from "../../catalogue/evidence.ts";
 import { describeDoubt, labelFor } from "../../catalogue/identity.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { syncDirectory } from "@ovnha/client/util/edge/files";
@@ -11,7 +12,7 @@ import { readSmallFile } from "../../store/edge/read-small.ts";
 import { siteName } from "../../store/names.ts";
 import type { Candidate } from "../../take/choose-member.ts";
 import type { NewFileReason } from "../events.ts";
-import type { MemberReport } from "../progress.ts";
+import { type MemberReport, serves } from "../progress.ts";
 import { nextAttemptMs, repeatedAttempt, type SnapshotAttempt } from "../snapshot-pace.ts";
 import type { StreamGap } from "../../store/stream-state.ts";
 import { chooseCandidate, noSourceError, openSource, snapshotCandidates, stalledError } from "./choose-source.ts";
@@ -130,7 +131,7 @@ export class Follower {
     if (stream === undefined) return "start";
     const { clusterId, syncedBytes, snapshotBytes } = stream.file.state;
     // The feed can still be open, to a survivor that was left out of a rebuild.
-    if (candidates.every(({ row }) => row.cid !== clusterId)) return "new-cluster";
+    if (candidates.every(({ row }) => !serves(row, clusterId))) return "new-cluster";
     if (stream.file.hasFailed) return "file-failed";
     if (stream.isInterrupted) return "cannot-resume";
     if (lagMsOf(stream) < -LAG_MS.current) return "clock";
@@ -178,7 +179,7 @@ export class Follower {
     this.#progress ??= { currentMs: file.state.currentMs, seenMs: performance.now() };
     this.#neededBytes = 0;
     this.#problems.clear();
-    const { clusterId, gaps } = file.state;
+    const { clusterId = NO_CLUSTER, gaps } = file.state;
     const hasNewSchema = reason === "cannot-resume" && !sameSchema(file.schemaText, old?.file.schemaText);
     emit({ type: "file", database, path: file.path, clusterId, reason: hasNewSchema ? "schema" : reason });
     for (const gap of uncoveredPeriods(gaps, earlier)) emit({ type: "gap", database, ...gap });
@@ -206,7 +207,7 @@ export class Follower {
     const stream = this.#stream;
     const identity = stream && (await this.#guard.review(stream.file.state));
     if (stream === undefined || identity === undefined || stream !== this.#stream || this.isStarting) return;
-    const { clusterId } = stream.file.state;
+    const { clusterId = NO_CLUSTER } = stream.file.state;
     stream.file.setLabel(labelFor(clusterId, identity));
     if (identity.answer === "no") {
       this.#stream = undefined;
@@ -247,7 +248,8 @@ export class Follower {
 
   async #sync(file: StreamFile | undefined): Promise<void> {
     if (file === undefined) return;
-    if (file === this.#stream?.file) file.setElectionTimer(this.#timer.latest(file.state.clusterId));
+    const { clusterId } = file.state;
+    if (file === this.#stream?.file && clusterId !== undefined) file.setElectionTimer(this.#timer.latest(clusterId));
     const state = await file.sync().catch((error: unknown) => {
       throw ioError(error, file.path);
     });
@@ -265,7 +267,7 @@ export class Follower {
     const { siteCopy } = this.#job.source();
     const file = this.#stream?.file;
     if (siteCopy === undefined || file === undefined) return;
-    if (!this.#watch.reports.some(({ row }) => row?.cid === file.state.clusterId)) return;
+    if (!this.#watch.reports.some(({ row }) => serves(row, file.state.clusterId))) return;
     const path = siteName(file.path);
     const stored = await readSmallFile(path).catch(() => siteCopy.text);
     if (stored !== siteCopy.text) await storeText(path, siteCopy.text, siteCopy.mode);

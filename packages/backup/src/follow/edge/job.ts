@@ -1,13 +1,14 @@
 /** The settings of one database's continuous backup. */
 import type { Bucket } from "../../offsite/bucket.ts";
 import type { Site } from "@ovnha/cluster";
-import type { Members } from "../../take/edge/ask.ts";
+import type { Members, Servers } from "../../take/edge/ask.ts";
 import type { ClusterCheck } from "../../identify/edge/identify-cluster.ts";
 import type { FollowEvent } from "../events.ts";
 import type { RetentionRequest } from "../policy.ts";
 
 export type FollowSource = {
   readonly site?: Site | undefined;
+  readonly servers: Servers;
   readonly members: Members;
   readonly siteCopy: { readonly text: string; readonly mode: number } | undefined;
 };

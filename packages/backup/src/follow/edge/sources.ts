@@ -24,11 +24,11 @@ export async function findSources(
   const sources = new Map<string, FollowSource>();
   for (const { database, servers } of sourcesOf(options)) {
     const members = servers && membersOf(await expandNames(servers, names), database, { connectMs });
-    if (members === undefined || members.remotes.length === 0)
+    if (servers === undefined || members === undefined || members.remotes.length === 0)
       throw new BackupError("ARGUMENT", `no member has a client address for ${database}`, {
         remedy: 'add "address" to each member in the site file, or pass a remote',
       });
-    sources.set(database, { site: options.site, members, siteCopy });
+    sources.set(database, { site: options.site, servers, members, siteCopy });
   }
   return sources;
 }

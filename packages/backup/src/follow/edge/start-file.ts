@@ -104,7 +104,7 @@ async function writeDraft(
       index: taken.cluster?.index ?? 0,
       snapshotIndex: taken.cluster?.index,
       snapshotRows: withoutKeyRows(taken),
-      electionTimerMs: previous?.clusterId === clusterId ? previous.electionTimerMs : taken.cluster?.electionTimerMs,
+      electionTimerMs: previous?.clusterId === clusterId ? previous?.electionTimerMs : taken.cluster?.electionTimerMs,
       snapshotBytes: taken.bytes,
       syncedBytes: taken.bytes,
       gaps: fromMs < startMs ? [{ fromMs, toMs: startMs }] : [],

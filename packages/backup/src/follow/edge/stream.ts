@@ -8,6 +8,7 @@ import {
   majorityAnsweredMs,
   type MemberReport,
   resumeCandidates,
+  serves,
 } from "../progress.ts";
 import type { StreamGap } from "../../store/stream-state.ts";
 import { Feed } from "./feed.ts";
@@ -33,6 +34,8 @@ export class Stream {
   readonly #job: FollowJob;
   #feed: Feed;
   #probe: Request | undefined;
+  /** When the last answered probe was sent, in ms since 1970. The feed has delivered all earlier changes. */
+  #probedMs: number = 0;
   /** The latest attempt to resume on each member. */
   readonly #attempts: Map<string, Request> = new Map();
   /** The oldest checkpoint that the file has not reached. */
@@ -95,7 +98,7 @@ export class Stream {
     const { clusterId } = this.file.state;
     if (Date.now() - this.#answeredMs > GAP_MS) this.#silentUntilMs = Date.now();
     this.#answeredMs = majorityAnsweredMs(reports, clusterId) ?? this.#answeredMs;
-    if (reports.some((report) => isLeader(report) && report.row?.cid !== clusterId))
+    if (reports.some((report) => isLeader(report) && !serves(report.row, clusterId)))
       this.file.markAbsentUntil(Date.now());
   }
 
@@ -122,7 +125,10 @@ export class Stream {
     // Without a monitor, the index proves nothing: the cluster may have gone back to an earlier state.
     if (this.#feed.isClosed) return undefined;
     this.#checkpoint = undefined;
-    return checkpoint.currentMs === undefined ? undefined : this.file.reachTime(checkpoint.currentMs, Date.now());
+    if (checkpoint.currentMs === undefined) return undefined;
+    // A standalone server has no log index that could show the feed to be behind.
+    const limitMs = this.file.state.clusterId === undefined ? this.#probedMs : Number.POSITIVE_INFINITY;
+    return this.file.reachTime(Math.min(checkpoint.currentMs, limitMs), Date.now());
   }
 
   /** Elections and merged updates advance the log without one notification for each entry, so the index must be asked for. */
@@ -131,10 +137,12 @@ export class Stream {
     const last = this.#probe;
     if (feed.isClosed || (last?.feed === feed && (last.isPending || ageOf(last.startMs) < PROBE_MS))) return;
     const probe = { feed, startMs: performance.now(), isPending: true };
+    const sentMs = Date.now();
     this.#probe = probe;
     feed.readIndex(this.file.state.clusterId).then(
       (index) => {
         probe.isPending = false;
+        this.#probedMs = sentMs;
         if (this.#held === undefined) this.file.reachIndex(index);
       },
       () => feed.close(),

@@ -9,6 +9,7 @@ import { isSameAddress } from "../../survey/server.ts";
 import type { KeeperContext } from "../context.ts";
 import { limitsOf, mayDo } from "../limits.ts";
 import { knownOf, lostEntries } from "../last-commit.ts";
+import { standaloneKey } from "../observed-clusters.ts";
 import { reliesOnBucket } from "../without-state.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 import { eachRebuilt, notMemberFile } from "./rebuild.ts";
@@ -38,9 +39,11 @@ export const hasContinuousBackup: Precondition = {
 
 export const backupHasLastCommit: Precondition = {
   code: "backup-has-last-commit",
-  rule: "This keeper has observed the cluster while it worked, and the backup reaches the last commit that it observed. The backup may lack up to `restoreMaxLostEntries` entries if the keeper has read the disk of every server in the cluster, which excludes a cluster that still lists a retired host. A keeper that has never observed the cluster must have read the off-site copy instead.",
+  rule: "This keeper has observed the cluster while it worked, and the backup reaches the last commit that it observed. The backup may lack up to `restoreMaxLostEntries` entries if the keeper has read the disk of every server in the cluster, which excludes a cluster that still lists a retired host. A keeper that has never observed the cluster must have read the off-site copy instead. A standalone database has no log, so its backup must reach the time at which the keeper last saw it serving. If `restoreMaxLostEntries` is above 0, it may end five minutes earlier.",
   violations: eachRestored((file, decision, context) => {
     const { database } = decision;
+    const served = file.cid === undefined ? context.facts.observed?.[standaloneKey(database)]?.commit : undefined;
+    if (served !== undefined) return endsBefore(file, served.atMs, context);
     const { clusterId, committed } = knownOf(decision, context);
     if (committed === undefined && wasAuthorized(file, context)) return [];
     if (reliesOnBucket(decision, context))
@@ -71,6 +74,17 @@ export const backupHasLastCommit: Precondition = {
     ];
   }),
 };
+
+/** How long before its last sighting the backup of a standalone database may end, without and with an accepted loss. In ms. */
+const STANDALONE_LAG_MS = { usual: 5_000, accepted: 300_000 };
+
+function endsBefore({ databaseName, takenMs }: SourceFacts, servedMs: number, { site }: KeeperContext): string[] {
+  const lagMs = limitsOf(site).restoreMaxLostEntries > 0 ? STANDALONE_LAG_MS.accepted : STANDALONE_LAG_MS.usual;
+  if (servedMs - takenMs <= lagMs) return [];
+  return [
+    `a restore could lose writes: the backup of ${databaseName} ends at ${timeText(takenMs)}, but the keeper saw the database serving at ${timeText(servedMs)}`,
+  ];
+}
 
 export const backupIsRecent: Precondition = {
   code: "backup-is-recent",
@@ -123,7 +137,7 @@ export const allMembersInSite: Precondition = {
 
 /** Returns the servers of the lost cluster whose disks the keeper has not read, or undefined if it never saw the configuration. */
 function addressesOutsideSite(
-  { servers, clusterId = "" }: Rebuilt,
+  { database, servers, clusterId = standaloneKey(database) }: Rebuilt,
   { facts }: KeeperContext,
   backedUp?: readonly string[],
 ): string[] | undefined {

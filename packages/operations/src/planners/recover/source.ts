@@ -1,6 +1,6 @@
 /** Chooses the file from which a lost cluster is made again. Every file counts: in use, set aside, prepared, or a backup. */
 import { unfinishedRecords } from "../../plan/record.ts";
-import type { Source } from "../../steps/decision.ts";
+import { isSavedFile, type Source } from "../../steps/decision.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { savedFiles } from "../../survey/file-evidence.ts";
 import { newestFirst } from "../../survey/server.ts";
@@ -49,7 +49,7 @@ export function chooseSource(situation: Situation): Chosen {
   );
   const reach = (one: Ranked): number => (one.generation === own ? validUntil(situation, one) : one.index);
   const [best] = [...(log === undefined ? [] : [log]), ...ranked.filter(({ term }) => term === undefined)].sort(
-    (a, b) => b.generation - a.generation || reach(b) - reach(a),
+    (a, b) => b.generation - a.generation || reach(b) - reach(a) || standaloneMs(b) - standaloneMs(a),
   );
   const indexes = [...servers.map(({ log }) => log.index), ...[...spares, ...prepared].map(({ index = 0 }) => index)];
   const highestIndex = Math.max(lineage.highestIndex, ...indexes);
@@ -60,6 +60,11 @@ export function chooseSource(situation: Situation): Chosen {
     lastIndex: best?.index ?? 0,
     highestIndex,
   };
+}
+
+/** The backups of a standalone database have no log index, so their times rank them. */
+function standaloneMs({ source }: Ranked): number {
+  return isSavedFile(source) && source.cid === undefined ? source.takenMs : 0;
 }
 
 /** Returns the file that the answer has described. If that is unusable, only another backup of a chosen cluster can take its place. */

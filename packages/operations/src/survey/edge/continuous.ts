@@ -28,7 +28,7 @@ export async function unreadContinuousFiles(
 export function filesAheadOfMembers(files: readonly ContinuousEntry[], situation: Situation): ContinuousEntry[] {
   const family = situation.lineage.upTo(situation.clusterId ?? "");
   return files.filter(
-    ({ state: { clusterId, index }, problem }) =>
+    ({ state: { clusterId = "", index }, problem }) =>
       family.includes(clusterId) &&
       isAheadOfMembers(situation, family, clusterId, problem === undefined ? index : Number.POSITIVE_INFINITY),
   );

@@ -194,7 +194,7 @@ export class SiteFiles {
     if (isAlone && lineage.wasChosen(clusterId) && !mayHideFiles) return;
     await this.#countPresent(situation, hosts);
     if (source !== undefined) await this.#addBackup(`${key} ${source.path}`, async () => source);
-    await this.#addContinuous(followed.filter(({ state }) => !present.includes(state.clusterId)));
+    await this.#addContinuous(followed.filter(({ state }) => !present.includes(state.clusterId ?? "")));
     if (backup !== undefined) await this.#addBackup(`${key} ${backup.path}`, () => readBackup(backup, this.#signal));
     if (mayHideFiles) await this.#readSetAside(situation, hosts);
   }

@@ -185,11 +185,12 @@ async function continuousFile(entry: ContinuousEntry, { nowMs, signal }: TimedOp
     sha256,
     // A damaged file does not reach as far as its state says.
     takenMs: problems.length === 0 ? state.currentMs : state.startMs,
-    index: problems.length === 0 ? state.index : undefined,
+    index: problems.length === 0 ? entry.index : undefined,
     rows,
     verifiedMs: problems.length === 0 ? nowMs : undefined,
     problems,
     cid: state.clusterId,
+    ...(state.clusterId === undefined && { isFromStandalone: true }),
     term: undefined,
     uncommitted: 0,
     left: false,
