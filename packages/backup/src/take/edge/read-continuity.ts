@@ -126,12 +126,13 @@ async function findAcceptance(
   const records = [noted, ...onMembers, ...(await readClusterNotes(directory))]
     .filter((record) => record !== undefined)
     .filter((record) => record.clusterId === clusterId);
-  // Until a keeper has stored it, the acceptance of an admitted bootstrap consists of the guards' receipts.
+  // Until a keeper has stored it, the acceptance of an admitted bootstrap consists of the guards' receipts. It accepts an empty database.
   const receipts = (isChosen === true ? (seen?.databases[0]?.members ?? []) : [])
     .flatMap((member) => diskOf(member)?.admittedStart ?? [])
     .filter(({ replaces }) => clusterId !== undefined && !replaces.includes(clusterId));
-  const admittedMs = records.length === 0 ? receipts.map((receipt) => receipt.atMs) : [];
-  const atMs = Math.max(acceptedMs ?? 0, ...admittedMs, ...records.map((record) => record.acceptedMs ?? 0));
+  if (records.length === 0 && receipts.length > 0)
+    return { atMs: Math.min(...receipts.map((receipt) => receipt.atMs)), counted: { rows: {} } };
+  const atMs = Math.max(acceptedMs ?? 0, ...records.map((record) => record.acceptedMs ?? 0));
   if (atMs === 0) return undefined;
   const { rows, index, nbCfg } = records.find((record) => record.acceptedMs === atMs) ?? {};
   return { atMs, counted: rows && { rows }, index, nbCfg };
