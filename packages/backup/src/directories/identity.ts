@@ -26,6 +26,9 @@ export interface Volume {
   readonly sizeBytes: number;
 }
 
+/** The owner and the permission bits of a directory. */
+export type Access = { readonly uid: number; readonly gid: number; readonly mode: number };
+
 export interface RememberedFile extends FileIdentity {
   readonly path: string;
   readonly sizeBytes: number;
@@ -36,6 +39,8 @@ export interface RememberedFile extends FileIdentity {
   readonly fileSystem: string;
   /** Undefined: the mount is unknown, or an earlier release saved the identity. */
   readonly volume?: Volume | undefined;
+  /** Of the file's directory. Undefined: an earlier release saved the identity. */
+  readonly directory?: Access | undefined;
 }
 
 export interface Remembered {
@@ -66,6 +71,7 @@ const schema: z.ZodType<Remembered> = z.object({
       inode: z.string(),
       fileSystem: z.string(),
       volume: z.object({ mountPoint: z.string(), root: z.string(), sizeBytes: z.number().min(0) }).optional(),
+      directory: z.object({ uid: z.int().min(0), gid: z.int().min(0), mode: z.int().min(0) }).optional(),
     }),
   ),
 });

@@ -47,9 +47,10 @@ describe("a check of the folders of a member", () => {
     mkdirSync(run);
     const file = join(folder, "ovnnb_db.db");
     await createCluster({ path: file, schema: SCHEMA, localAddress: "tcp:10.0.0.1:6643" });
+    const sockets = { socket: join(run, "sock"), control: join(run, "ctl") };
     const text = JSON.stringify({
       identity: join(root, `identity ${made}`, "identity.json"),
-      members: [{ name: "a", nb: { file, pidFile: join(run, "ovnnb_db.pid") }, sb: false }],
+      members: [{ name: "a", nb: { file, ...sockets, pidFile: join(run, "ovnnb_db.pid") }, sb: false }],
     });
     const site = parseSite(text, "site.yaml");
     const uid = `${statSync(folder).uid}`;
@@ -105,6 +106,7 @@ describe("a check of the folders of a member", () => {
   describe("the verdict that an observation reads", () => {
     async function verdictOf(site: Site): Promise<GuardVerdict | undefined> {
       const { databases } = await observe(site, { extras: ["disk"] });
+      expect(databases[0]!.members[0]!.disk).toEqual(expect.objectContaining({ ok: true }));
       return diskOf(databases[0]!.members[0]!)?.guard;
     }
     const guard = async (site: Site): Promise<GuardVerdict | undefined> => {
@@ -139,6 +141,31 @@ describe("a check of the folders of a member", () => {
       // Nothing outlives a reboot in RAM, whichever tmpfs it was.
       const isInRam = /"fileSystem": "tmpfs"/.test(readFileSync(site.identity ?? "", "utf8"));
       expect((await guard(site))?.verdict).toBe(isInRam ? "wiped" : "refused");
+    });
+
+    test("proves the wipe of a whole directory, which the guard recreates as it was", async () => {
+      const { site, folder } = await scene();
+      chmodSync(folder, 0o770);
+      await guard(site);
+      const { uid, gid, mode } = statSync(folder);
+      rmSync(folder, { recursive: true });
+      await check({ site, remember: true });
+      expect(existsSync(folder)).toBe(false);
+      expect((await guard(site))?.verdict).toBe("wiped");
+      expect(statSync(folder)).toMatchObject({ uid, gid, mode });
+      expect((await check({ site }))[0]).toBe(false);
+    });
+
+    test("is not left in place of a missing mount point, whose parent's volume is reported", async () => {
+      const { site, folder } = await scene();
+      const diskNow = async () => diskOf((await observe(site, { extras: ["disk"] })).databases[0]!.members[0]!);
+      await guard(site);
+      const { type, isRoot } = (await diskNow())?.volume ?? expect.fail("no volume");
+      edit(site.identity ?? "", /"fileSystem": "/, '"fileSystem": "x');
+      rmSync(folder, { recursive: true });
+      expect([await guard(site), existsSync(folder)]).toEqual([undefined, false]);
+      const { volume, freeBytes } = (await diskNow()) ?? {};
+      expect([volume, freeBytes]).toMatchObject([{ type, isRoot }, undefined]);
     });
 
     test("is `refused` for the file of another cluster", async () => {

@@ -53,14 +53,16 @@ it("follows a server and its file, and transfers only what was appended", async 
   renameSync(`${path}.copy`, path);
   expect(await read()).toMatchObject({ process: "running", isOpenFile: false, file: { path } });
   renameSync(dirname(path), `${dirname(path)}.moved`);
-  expect(await read()).toEqual({ process: "running", isOpenFile: false });
+  // A missing directory has its parent's volume, but no free space.
+  const volume = expect.objectContaining({ isRoot: expect.any(Boolean) });
+  expect(await read()).toEqual({ process: "running", isOpenFile: false, volume });
   rmSync(`${dirname(path)}.moved`, { recursive: true });
-  expect(await read()).toEqual({ process: "running", isOpenFile: false });
+  expect(await read()).toEqual({ process: "running", isOpenFile: false, volume });
   // As with BusyBox.
   functions = 'ls() { case $1 in -*q*) return 1 ;; esac; command ls "$@"; }\n';
-  expect(await read()).toEqual({ process: "running", isOpenFile: false });
+  expect(await read()).toEqual({ process: "running", isOpenFile: false, volume });
   await server.kill();
-  expect(await read()).toEqual({ process: "stopped" });
+  expect(await read()).toEqual({ process: "stopped", volume });
 });
 
 it("a watch notices a file that is deleted later", async () => {

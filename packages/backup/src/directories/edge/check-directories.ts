@@ -33,6 +33,7 @@ import { readAdmission, useAdmission } from "./admission.ts";
 import { type Inspector, localInspector, remoteInspector } from "./inspector.ts";
 import { leaveVerdict } from "./leave-verdict.ts";
 import { inspectRam } from "./ram.ts";
+import { recreateDirectory } from "./recreate-directory.ts";
 
 export interface CheckDirectoriesOptions {
   /** Names the members' directories and files. Its `identity` is the file with the saved IDs. Default: `/var/lib/ovnha/identity.json`. */
@@ -54,7 +55,8 @@ export interface CheckDirectoriesOptions {
   readonly replace?: boolean | undefined;
   /**
    * Leaves the verdict beside each database file, where `doctor` and the keeper take it for the disk guard's, and uses up an
-   * operator's admission. Set it only if the result decides whether the servers start. It has no effect on another host.
+   * operator's admission. After a proven wipe, it recreates a missing database directory. Set it only if the result decides whether
+   * the servers start. It has no effect on another host.
    */
   readonly leaveVerdict?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -148,10 +150,12 @@ export async function checkMember(
       const { key, file, isMissing } = server;
       if (verdict.fit) await spendAdmission(server, resolve(identity), inspector);
       const before = isMissing ? facts.remembered?.files.find(({ path }) => path === file) : undefined;
-      const now = before && (await whereabouts(inspector, folderOf(file), mounts).catch(() => undefined));
+      const now = before && (await nearestWhereabouts(inspector, folderOf(file), mounts).catch(() => undefined));
       // A server can also be blocked by the other database's fault.
       const refusals = fitDatabases.includes(key) ? keys.flatMap(refusalsOf) : refusalsOf(key);
-      await leaveVerdict(file, key, verdict.fit ? ADMITTED : blockingVerdict(refusals, before, now));
+      const left = verdict.fit ? ADMITTED : blockingVerdict(refusals, before, now);
+      if (left.verdict === "wiped" && before?.directory) await recreateDirectory(folderOf(file), before.directory);
+      await leaveVerdict(file, key, left);
     }
   const isReplaced = options.replace === true;
   const learned = keys.filter((key) => refusalsOf(key).every(({ code }) => isReplaced && IDENTITY_CODES.has(code)));
@@ -328,7 +332,10 @@ async function inspectFile(inspector: Inspector, path: string, mounts: readonly 
     if (found === undefined) return { state: "missing", path };
     const { damage, ...identity } = await inspector.identity(path);
     const { sizeBytes, modifiedMs, inode, uid, mode } = found;
-    const file = { ...identity, path, sizeBytes, modifiedMs, inode, ...(await whereabouts(inspector, path, mounts)) };
+    const folder = await inspector.stat(folderOf(path));
+    const directory = folder && { uid: folder.uid, gid: folder.gid, mode: folder.mode };
+    const place = await whereabouts(inspector, path, mounts);
+    const file = { ...identity, path, sizeBytes, modifiedMs, inode, ...place, directory };
     return { state: "present", file, uid, mode, damage };
   } catch (error) {
     // A program that is missing says nothing about the file.
@@ -345,6 +352,13 @@ async function whereabouts(inspector: Inspector, path: string, mounts: readonly 
   const { type, mountPoint, root } = mount;
   const sizeBytes = await inspector.capacity(path).catch(() => undefined);
   return { fileSystem: type, volume: sizeBytes === undefined ? undefined : { mountPoint, root, sizeBytes } };
+}
+
+/** A missing directory is judged by its nearest ancestor. If it was a mount point, that is on another volume. */
+async function nearestWhereabouts(inspector: Inspector, path: string, mounts: readonly Mount[]): Promise<Whereabouts> {
+  let nearest = path;
+  while (nearest !== dirname(nearest) && (await inspector.stat(nearest)) === undefined) nearest = dirname(nearest);
+  return await whereabouts(inspector, nearest, mounts);
 }
 
 async function stalePid(inspector: Inspector, path: string): Promise<StalePid | undefined> {

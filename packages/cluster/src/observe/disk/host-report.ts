@@ -84,19 +84,18 @@ function guardFactsOf(
   };
 }
 
-/** The `space` lines are about the database directory, if it exists, and then about the root directory. */
+/** The `space` lines are about the database directory, or else its nearest ancestor, and then about the root directory. */
 function spaceOf(lines: Lines): Pick<DiskFacts, "freeBytes" | "isVolatile" | "volume"> {
   const [own, root] = lines("space").map((line) => /^(\S+) ([0-9a-f]+(?::\d+){4}) (.*)$/.exec(line));
   if (!own || root === undefined) return {};
   const [, id, counts = "", type = ""] = own;
   const space = parseSpace(counts);
+  const volume = { type, sizeBytes: space.blocks * space.bsize, isRoot: id === root?.[1] };
+  // Only a directory that exists has free space.
+  if (lines("ancestor").length > 0) return { volume };
   // A server recreates its file at each compaction, so the owner of the file is the server's user.
   const serverUid = lines("file")[0]?.split(" ").at(-1) ?? lines("owner")[0];
-  return {
-    freeBytes: usableBytes(space, serverUid === "0"),
-    isVolatile: VOLATILE.includes(type),
-    volume: { type, sizeBytes: space.blocks * space.bsize, isRoot: id === root?.[1] },
-  };
+  return { freeBytes: usableBytes(space, serverUid === "0"), isVolatile: VOLATILE.includes(type), volume };
 }
 
 /** Reads a stamp. @throws ClusterError `INVALID_CONFIG` if it is not that of a regular file. */

@@ -79,7 +79,10 @@ show guard "$verdict" && read -r boot < ${BOOT_ID_PATH} && echo "boot $boot"
 show receipt "$receipt" && stat -c 'used %Y' -- "$receipt"
 show admission "$admission"
 date '+clock %s'
-stat -f -c 'space %i ${SPACE_FORMAT} %T' -- "$folder/" /
+nearest=$folder
+until [ -z "$nearest" ] || [ -d "$nearest" ]; do nearest=\${nearest%/*}; done
+[ "$nearest" = "$folder" ] || printf 'ancestor %s/\\n' "$nearest"
+stat -f -c 'space %i ${SPACE_FORMAT} %T' -- "$nearest/" /
 [ "$found" != none ] || stat -c 'owner %u' -- "$folder/"
 # A server had the file open before and after stat(1), so the rest would add nothing.
 if [ "$found" != none ] && [ "$holder" -ef "$file" ]; then
