@@ -64,8 +64,26 @@ export function isStandalone(seen: MemberObservation): boolean {
   return (serverRowOf(seen)?.model ?? diskOf(seen)?.file?.format) === "standalone";
 }
 
-/** Returns when an operator accepted the standalone database, for as long as the members have one and no cluster. */
+/**
+ * Returns when an operator accepted the standalone database, for as long as the members have one and no cluster. An admitted bootstrap
+ * counts as an acceptance.
+ */
 export function standaloneAcceptedMs(seen: DatabaseObservation): number | undefined {
+  return admittedStandaloneMs(seen) ?? storedStandaloneMs(seen);
+}
+
+/**
+ * Returns when a site's only server used an admission to create a standalone database, until somebody has stored that acceptance.
+ * The server must run, because a start script may still convert the file to a cluster.
+ */
+export function admittedStandaloneMs(seen: DatabaseObservation): number | undefined {
+  const [only, second] = seen.members;
+  if (only === undefined || second !== undefined || serverRowOf(only)?.model !== "standalone") return undefined;
+  const atMs = diskOf(only)?.admittedStart?.atMs;
+  return atMs !== undefined && atMs > (storedStandaloneMs(seen) ?? 0) ? atMs : undefined;
+}
+
+function storedStandaloneMs(seen: DatabaseObservation): number | undefined {
   const times = seen.members.flatMap((member) => diskOf(member)?.identity?.acceptedStandalone?.acceptedMs ?? []);
   const isInForce = times.length > 0 && seen.members.some(isStandalone) && presentClusters(seen).length === 0;
   return isInForce ? Math.max(...times) : undefined;

@@ -4,7 +4,7 @@ import { assess, type DatabaseObservation, type DiskFacts } from "@ovnha/cluster
 import type { Site } from "@ovnha/cluster/internal/core";
 import { addressOf, AT_MS, CLUSTER_ID, changeRow, idOf, noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { isBootstrapAdmitted } from "../../src/survey/admission.ts";
-import { acceptanceOf } from "../../src/survey/identity-records.ts";
+import { acceptanceOf, admittedStandaloneMs, standaloneAcceptedMs } from "../../src/survey/identity-records.ts";
 import { SITE } from "../support/planned.ts";
 import { recoveryOf, wipe, withDisks } from "./sample.ts";
 
@@ -59,6 +59,26 @@ describe("an admission", () => {
     expect(isBootstrapAdmitted(site, seenWith({}))).toBe(true);
     expect(isBootstrapAdmitted(site, seenWith({ admittedStart }))).toBe(false);
     expect(isBootstrapAdmitted(site, seenWith({ admittedStart }, wipe(new SampleCluster(3), 1, 2, 3)))).toBe(true);
+  });
+
+  test("accepts the new database of a single standalone server, until that is stored", () => {
+    const standalone = (count: number) =>
+      changeRow(new SampleCluster(count), 1, { model: "standalone", cid: undefined });
+    const seen = (facts: Partial<DiskFacts>, count = 1): DatabaseObservation => {
+      const { database, members } = seenWith(
+        { file: { path: "/db", format: "standalone" }, ...facts },
+        standalone(count),
+      );
+      return { database, members: members.map(({ status: _status, ...member }) => member) };
+    };
+    const stored = (acceptedMs: number) => ({
+      acceptedStandalone: { version: 1, model: "standalone", acceptedMs } as const,
+    });
+    expect(standaloneAcceptedMs(seen({ admittedStart }))).toBe(AT_MS);
+    expect(admittedStandaloneMs(seen({ admittedStart, identity: stored(AT_MS - 1) }))).toBe(AT_MS);
+    expect(admittedStandaloneMs(seen({ admittedStart, identity: stored(AT_MS + 1) }))).toBeUndefined();
+    expect(admittedStandaloneMs(seen({}))).toBeUndefined();
+    expect(admittedStandaloneMs(seen({ admittedStart }, 3))).toBeUndefined();
   });
 
   test("makes the new cluster the site's, but not the old one, one of two, or a later one", () => {

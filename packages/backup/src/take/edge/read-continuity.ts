@@ -118,7 +118,8 @@ async function findAcceptance(
   const seen = mayAskMembers
     ? await observe(site, { databases: [database], extras: ["disk"], fileBytesMax: 0, signal }).catch(() => undefined)
     : undefined;
-  const onMembers = (seen?.databases[0]?.members ?? []).map((member) => {
+  const members = seen?.databases[0]?.members ?? [];
+  const onMembers = members.map((member) => {
     const { accepted, acceptedStandalone } = diskOf(member)?.identity ?? {};
     if (clusterId === undefined) return acceptedStandalone && { ...acceptedStandalone, clusterId };
     return accepted && { ...accepted, index: accepted.index ?? accepted.committed?.index };
@@ -127,11 +128,15 @@ async function findAcceptance(
     .filter((record) => record !== undefined)
     .filter((record) => record.clusterId === clusterId);
   // Until a keeper has stored it, the acceptance of an admitted bootstrap consists of the guards' receipts. It accepts an empty database.
-  const receipts = (isChosen === true ? (seen?.databases[0]?.members ?? []) : [])
+  const receipts = members
     .flatMap((member) => diskOf(member)?.admittedStart ?? [])
-    .filter(({ replaces }) => clusterId !== undefined && !replaces.includes(clusterId));
-  if (records.length === 0 && receipts.length > 0)
-    return { atMs: Math.min(...receipts.map((receipt) => receipt.atMs)), counted: { rows: {} } };
+    .filter(({ atMs, replaces }) =>
+      // Without a cluster ID, only its time shows that a record is about an earlier database.
+      clusterId === undefined
+        ? members.length === 1 && records.every((record) => (record.acceptedMs ?? 0) < atMs)
+        : isChosen === true && records.length === 0 && !replaces.includes(clusterId),
+    );
+  if (receipts.length > 0) return { atMs: Math.min(...receipts.map((receipt) => receipt.atMs)), counted: { rows: {} } };
   const atMs = Math.max(acceptedMs ?? 0, ...records.map((record) => record.acceptedMs ?? 0));
   if (atMs === 0) return undefined;
   const { rows, index, nbCfg } = records.find((record) => record.acceptedMs === atMs) ?? {};

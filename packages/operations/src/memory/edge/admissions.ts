@@ -5,7 +5,7 @@ import { admissionPath, kubeOvnClusterOf, withdrawOnKubernetes } from "@ovnha/cl
 import type { DatabaseKey, Site, SiteMember } from "@ovnha/cluster/internal/core";
 import { keyOfDatabase } from "../../plan/site.ts";
 import { placesOf } from "../../survey/edge/places.ts";
-import { admittedAcceptance } from "../../survey/identity-records.ts";
+import { admittedAcceptance, admittedStandaloneMs } from "../../survey/identity-records.ts";
 import { selectClusters } from "../acceptance.ts";
 import { type StoreOptions, storeAcceptance } from "./accept.ts";
 
@@ -65,13 +65,17 @@ async function changeAdmission(
 }
 
 /**
- * Stores the acceptance of each cluster that an admitted bootstrap has created, because the guard's receipt counts only for a day.
- * It runs no command unless there is such a cluster. Returns one message for each place that could not be updated.
+ * Stores the acceptance of each database that an admitted bootstrap has created, because the guard's receipt counts only for a day.
+ * It runs no command unless there is such a database. Returns one message for each place that could not be updated.
  */
 export async function settleAdmissions(site: Site, observation: Observation, options: StoreOptions): Promise<string[]> {
-  const clusterIds = observation.databases.flatMap((seen) => admittedAcceptance(seen)?.clusterId ?? []);
-  if (clusterIds.length === 0) return [];
-  const { selected } = selectClusters(site, observation, clusterIds);
+  const selected = observation.databases.flatMap((seen) => {
+    const clusterId = admittedAcceptance(seen)?.clusterId;
+    if (clusterId === undefined && admittedStandaloneMs(seen) === undefined) return [];
+    const clusterIds = clusterId === undefined ? [] : [clusterId];
+    return selectClusters(site, { ...observation, databases: [seen] }, clusterIds).selected;
+  });
+  if (selected.length === 0) return [];
   const keys = selected.flatMap(({ database }) => keyOfDatabase(database) ?? []);
   // A pod cannot remove the admission that it has used. On hosts, the other members still need theirs to join.
   const open = kubeOvnClusterOf(site) === undefined ? [] : await removeAdmissions(site, keys, options.signal);
