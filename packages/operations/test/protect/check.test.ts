@@ -116,6 +116,7 @@ test("a manual backup alone is no protection", () => {
 test.each<[string, Change, string, string, boolean | undefined]>([
   ["no change", {}, "protected", "", true],
   ["a keeper that only proposes", { may: "" }, "partial", "", false],
+  ["an open admission", { facts: { admission: "an operator has admitted a bootstrap" } }, "unprotected", "", false],
   ["no disk guard", { facts: { others: {} } }, "partial", "", false],
   ["no disk guard, but containment", { may: "heal, contain", facts: { others: {} } }, "partial", "", true],
   [

@@ -63,7 +63,7 @@ export function evaluateProtection(facts: CheckFacts): Answer {
 
 function evaluateInstallation(
   installation: Installation,
-  { clusters, actions, doubts, others }: CheckFacts,
+  { clusters, actions, admission, doubts, others }: CheckFacts,
 ): Evaluated {
   const { statuses: ofBackups, summary } = evaluateBackups(installation, clusters, doubts);
   const keeper = worstOf([keeperStatus(installation, clusters), admissionFault(installation)]);
@@ -76,8 +76,8 @@ function evaluateInstallation(
       return [name, service?.state === "failing" ? service : worstOf([evidence[name], inRam, service])];
     }),
   );
-  const repair =
-    statuses.keeper && repairOutlook(installation, { ...statuses, "disk-guards": others["disk-guards"] }, actions);
+  const withGuards = { ...statuses, "disk-guards": others["disk-guards"] };
+  const repair = statuses.keeper && repairOutlook(installation, withGuards, { actions, admission });
   return { statuses, backups: summary, repair };
 }
 

@@ -59,6 +59,8 @@ export type CheckFacts = FoundServices & {
   /** From this machine's own comparison of the clusters with the backups. */
   readonly doubts?: readonly ClusterDoubt[] | undefined;
   readonly actions: readonly PastAction[] | Error;
+  /** Describes the admissions of a bootstrap that are still open. */
+  readonly admission?: string | undefined;
 };
 
 const WORST_FIRST: readonly Status["state"][] = ["failing", "unknown", "not-found", "working", "not-set-up"];

@@ -42,7 +42,7 @@ export function isUnguarded(guards: Status | undefined): boolean {
 export function repairOutlook(
   { files, denial }: Installation,
   { keeper, "continuous-backup": stream, "disk-guards": guards }: Statuses,
-  actions: CheckFacts["actions"],
+  { actions, admission }: Pick<CheckFacts, "actions" | "admission">,
 ): RepairOutlook {
   if (keeper?.state === "failing") return { wouldRestore: false, reasons: ["it has a fault"], isBlocked: false };
   if (files instanceof Error) return { reasons: ["its state could not be read"], isBlocked: false };
@@ -50,7 +50,11 @@ export function repairOutlook(
   // Only "contain" lets the keeper stop a cluster that wiped members have bootstrapped.
   const isOutrun = isUnguarded(guards) && !mayDo(site, "contain");
   const waitMs = restoreWaitMs(actions);
-  const obstacles = [...reachedActionLimit(files), ...(typeof denial === "string" ? [denial] : [])];
+  const obstacles = [
+    ...reachedActionLimit(files),
+    ...(typeof denial === "string" ? [denial] : []),
+    ...(admission === undefined ? [] : [`${admission} (to end that, run \`ovnha admit --withdraw\`)`]),
+  ];
   const lacksStream = stream === undefined || stream.state === "failing";
   const wasRolledBack = Object.values(files.known).some((known) => known?.committed?.cutTo !== undefined);
   const reasons = [

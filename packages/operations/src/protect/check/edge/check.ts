@@ -6,6 +6,7 @@ import { readLedger } from "../../../keeper/edge/ledger.ts";
 import { findClusterDoubts } from "../../../memory/edge/identity.ts";
 import { SiteMemory } from "../../../memory/edge/site-memory.ts";
 import { listUnprotected, surveySetup, type UnprotectedOptions } from "../../edge/unprotected.ts";
+import { describeAdmissions } from "../../../survey/admission.ts";
 import { evaluateProtection, runningClusters } from "../evaluate.ts";
 import type { CheckFacts } from "../facts.ts";
 import type { ProtectionCheck } from "../types.ts";
@@ -48,7 +49,9 @@ export async function checkProtection(site: Site, options: CheckProtectionOption
     isQuick ? [] : findClusterDoubts(site, observation, comparison).catch(() => []),
   ]);
   if (signal?.aborted === true) throw new ClusterError("ABORTED", "the check was interrupted");
-  const answer = evaluateProtection({ ...found, actions, doubts, clusters: runningClusters(databases, observation) });
+  const clusters = runningClusters(databases, observation);
+  const admission = describeAdmissions(site, observation);
+  const answer = evaluateProtection({ ...found, actions, admission, doubts, clusters });
   // On hosts, the gate is a command and not a service.
   const parts = answer.parts.filter(({ name }) => name !== "gate" || setup.chart !== undefined);
   return { ...answer, parts, state: isQuick && answer.state !== "unprotected" ? "unknown" : answer.state, unprotected };
