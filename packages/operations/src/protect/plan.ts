@@ -101,7 +101,8 @@ export function planInstall(facts: InstallFacts): ProtectionPlan {
     );
   const blockers = [...odd, ...(plan.steps.length === 0 ? [] : findDoubts(facts))];
   // Without steps, nothing is decided, and the list of what is unprotected says the same.
-  const warnings = plan.steps.length === 0 ? [] : scope.warnings;
+  const isDeclined = facts.continuous === true && !scope.hasContinuousBackup;
+  const warnings = plan.steps.length === 0 && !isDeclined ? [] : scope.warnings;
   return { ...joinPlans([{ blockers }, plan, { warnings }]), ...(here !== undefined && { may: scope.may }) };
 }
 

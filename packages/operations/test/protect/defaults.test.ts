@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { DiskFacts } from "@ovnha/cluster/core";
 import { parseSite } from "@ovnha/cluster/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
-import { SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { changeRow, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { guardStatus } from "../../src/protect/check/systemd.ts";
 import { type InstallFacts, planInstall, type ProtectedHost } from "../../src/protect/plan.ts";
@@ -30,6 +30,23 @@ describe("a first run", () => {
     expect(outcome(factsOf())).toEqual(STANDARD);
     const { warnings, steps } = planInstall(factsOf());
     expect([warnings, steps[0]?.title]).toEqual([[], expect.stringContaining("keeper.may")]);
+  });
+
+  test("adds no continuous backup, guard or heal to an active server with a standby, and says why", () => {
+    const standalone = (count: number): InstallFacts => {
+      const cluster = new SampleCluster(count);
+      for (let at = 1; at <= count; at++) changeRow(cluster, at, { model: "standalone", cid: undefined });
+      return factsOf(undefined, cluster);
+    };
+    expect(outcome(standalone(1))).toEqual(STANDARD);
+    expect(outcome(standalone(2))).toEqual({
+      may: [],
+      editsSite: false,
+      addsContinuousBackup: false,
+      writesGuard: false,
+    });
+    expect(planInstall(standalone(2)).warnings).toEqual([expect.stringContaining("single standalone server")]);
+    expect(planInstall({ ...installed(standalone(2)), continuous: true }).warnings).toHaveLength(1);
   });
 
   test("keeps an explicit keeper.may, and says what a wipe then needs", () => {
@@ -136,6 +153,7 @@ describe("the disk guards", () => {
     ["working", "node1, node2, node3", ADMITTED, {}, []],
     ["failing", "node2 crashed", ADMITTED, { hasGuardCrashed: true }, ["node2 Enable"]],
     ["failing", "node2 has left no proof", DISK, {}, ["node2 Enable"]],
+    ["failing", "--leave-verdict", DISK, { own: {}, foreign: [`/etc/systemd/system/${GUARD}`] }, ["node2 Enable"]],
     [
       "failing",
       "node2 has another version",

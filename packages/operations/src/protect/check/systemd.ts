@@ -128,13 +128,22 @@ function findGuardFault(
   const current = serviceHosts.flatMap(({ own }) => KEEPER.files.flatMap((name) => programHashIn(own[name]) ?? []));
   const isOutdated = ({ own }: ProtectedHost): boolean =>
     current.length > 0 && GUARD_FILES.some((name) => name in own && !current.includes(programHashIn(own[name]) ?? ""));
+  const isUnproven = ({ name }: ProtectedHost): boolean => lacksVerdict(name, observation);
+  // protect never changes a unit that was installed or edited by hand.
+  const isManual = ({ foreign }: ProtectedHost): boolean =>
+    foreign.some((path) => GUARD_FILES.includes(baseName(path)));
+  const unproven = "has left no proof that it ran since the last boot.";
   const faults: readonly (readonly [(host: ProtectedHost) => boolean, string])[] = [
     [
       (host) => host.hasGuardCrashed,
       "crashed in its last run. Read `journalctl --unit 'ovnha-check-dirs*'` there, and run",
     ],
     [isOutdated, "has another version of ovnha than the keeper. Run"],
-    [(host) => lacksVerdict(host.name, observation), "has left no proof that it ran since the last boot. Run"],
+    [
+      (host) => isUnproven(host) && isManual(host),
+      `${unproven} Its unit was created or edited manually, so add --leave-verdict to its check-dirs command, and run \`systemctl daemon-reload\` there. Then run`,
+    ],
+    [isUnproven, `${unproven} Run`],
   ];
   for (const [hasFault, text] of faults) {
     const names = members.filter(hasFault).map(placeOf).join(", ");
