@@ -54,7 +54,7 @@ test.skipIf(!canRun)("the published chart names the published image", { timeout:
 
   const release = (mode: string) =>
     sh(`/usr/local/bin/node clone/scripts/release-containers.mjs ${mode} ${REGISTRY} own`);
-  const render = `helm template oci://${REGISTRY}/acme/charts/ovnha --plain-http --set gate.enabled=true,backups.continuous=true`;
+  const render = `helm template oci://${REGISTRY}/acme/charts/ovnha --plain-http --set 'gate.enabled=true,keeper.may={heal}'`;
   await expect(release("chart")).rejects.toThrow("manifest");
   await expect(sh(render)).rejects.toThrow();
   await release("image");

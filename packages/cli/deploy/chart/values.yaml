@@ -37,7 +37,8 @@ skipPreflight: false
 
 # Automatic recovery settings, with the same keys as "keeper" in a site file. "may" lists the allowed actions, and the chart grants
 # only the RBAC permissions that they need. Those of "heal" amount to root on every node. If "may" is not set, helm install allows
-# "heal", which is every repair that discards nothing, and helm upgrade keeps "heal" but never adds it. For example:
+# "heal", which is every repair that discards nothing, and helm upgrade keeps "heal" but never adds it. With Argo CD or helm template,
+# set it yourself. For example:
 #   may: []   # only propose repairs
 #   webhook: https://alerts.example/ovn
 #   alertmanager: http://10.0.0.9:9093

@@ -35,6 +35,7 @@ function answerTo(path: string, live: Objects): object | undefined {
   const kinds = KINDS[path.replace(/^\/apis?\//, "")];
   if (kinds !== undefined)
     return { resources: kinds.map((kind) => ({ kind, name: `${kind.toLowerCase()}s`, namespaced: true })) };
+  if (path.endsWith("/deployments")) return { apiVersion: "apps/v1", kind: "DeploymentList", items: [] };
   return live.find(({ kind, metadata }) => path.endsWith(`/${kind.toLowerCase()}s/${metadata.name}`));
 }
 
@@ -46,11 +47,16 @@ async function render(live: Objects, ...flags: readonly string[]): Promise<Objec
     response.end(JSON.stringify(answer));
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
-  const args = [
-    ...["template", "ovnha", "chart", "--namespace=kube-system", "--set=image=ovnha,skipPreflight=true"],
+  return await template(
     ...["--dry-run=server", "--disable-openapi-validation", "--take-ownership"],
     `--kube-apiserver=http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-  ];
+    ...flags,
+  );
+}
+
+/** Without flags for a connection, this renders the chart as Argo CD does. */
+async function template(...flags: readonly string[]): Promise<Objects> {
+  const args = ["template", "ovnha", "chart", "--namespace=kube-system", "--set=image=ovnha,skipPreflight=true"];
   const home = temporaryFolder();
   onTestFinished(() => removeFolder(home));
   const options = { cwd: DEPLOY, env: { KUBECONFIG: "/dev/null", HOME: home } };
@@ -89,10 +95,23 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   });
 
   test("an upgrade of a release without heal grants nothing", async () => {
-    const installed = await render([], "--set-json=keeper.may=[]");
+    const installed = await render(central({ NODE_IPS: "10.0.0.1" }), "--set-json=keeper.may=[]");
     expect(gist(await render(installed, "--is-upgrade"))).toEqual(PROPOSING);
     expect(gist(await render(installed, "--is-upgrade", "--set=keeper.may={restore}")).hasGuard).toBe(false);
     expect(gist(await render(installed, "--is-upgrade", "--set=keeper.may={heal}"))).toEqual(STANDARD);
+  });
+
+  test("without a connection, the defaults need a choice", async () => {
+    await expect(template()).rejects.toThrow(/keeper\.may to \[heal\].* or to \[\]/);
+  });
+
+  test.each([
+    ["keeper.may={heal}", STANDARD],
+    ["keeper.may={restore}", { ...STANDARD, may: ["restore"], hasGuard: false }],
+    ["diskGuard.enabled=true", { ...PROPOSING, hasGuard: true }],
+    ["backups.continuous=false", { ...PROPOSING, hasContinuousBackup: false }],
+  ])("without a connection, %s grants nothing else", async (value, expected) => {
+    expect(gist(await template(`--set=${value}`))).toEqual(expected);
   });
 
   test.each([{ NODE_IPS: "10.0.0.1", DYNAMIC_PEERS: "true" }, {}])("ovn-central with %j gets no guard", async (env) => {

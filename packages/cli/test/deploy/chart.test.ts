@@ -29,7 +29,9 @@ const TITLES: Readonly<Record<string, string>> = {
 };
 
 function render(values: readonly string[], ...options: readonly string[]): string {
-  const set = [`image=registry.example/ovnha:${VERSION}`, ...values].map((value) => `--set=${value}`);
+  const set = [`image=registry.example/ovnha:${VERSION}`, "keeper.may={heal}", ...values].map(
+    (value) => `--set=${value}`,
+  );
   const args = ["template", "ovnha", "chart", "--namespace=kube-system", ...set, ...options];
   return execFileSync(join(fetchPrograms(), "bin/helm"), args, { cwd: DEPLOY, encoding: "utf8", stdio: "pipe" });
 }

@@ -22,8 +22,9 @@ test.skipIf(process.platform !== "linux" || !isFetched())(
     const notes = readFileSync(join(cwd, "ovnha/templates/NOTES.txt"), "utf8");
     const asObject = `{{ define "notes" }}${notes}{{ end }}notes: {{ include "notes" . | quote }}`;
     writeFileSync(join(cwd, "ovnha/templates/notes.yaml"), asObject);
+    const template = ["template", "ovnha", "--set=keeper.may={heal}"];
     const advice = (version: string, ...flags: string[]) =>
-      /KUBECTL_VERSION=([\w.]+)/.exec(run("helm", "template", "ovnha", `--kube-version=${version}`, ...flags))?.[1];
+      /KUBECTL_VERSION=([\w.]+)/.exec(run("helm", ...template, `--kube-version=${version}`, ...flags))?.[1];
 
     const minor = Number(/KUBECTL_VERSION=v1\.(\d+)/.exec(text("Dockerfile"))?.[1]);
     const [older, newer] = [`v1.${minor - 2}.3`, `v1.${minor + 2}.3`];

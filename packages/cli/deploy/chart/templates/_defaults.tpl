@@ -12,10 +12,20 @@ is installed, and cannot be in values.yaml. A template includes this before it r
 {{- end }}
 {{- end }}
 
-{{- /* An upgrade keeps "heal", but never adds it. With siteConfigMap, only the operator knows which permissions that file needs. */}}
+{{- /* Not empty for a first installation. Without a connection, as with Argo CD, Helm sets IsInstall for an upgrade too. */}}
+{{- define "ovnha.isNew" -}}
+{{- if and .Release.IsInstall (lookup "apps/v1" "Deployment" .Release.Namespace "") }}true{{ end }}
+{{- end }}
+
+{{- /*
+An upgrade keeps "heal", but never adds it. With siteConfigMap, only the operator knows which permissions that file needs. If it is
+unknown whether this is an upgrade, the operator must choose, unless other values already depart from the standard installation.
+*/}}
 {{- define "ovnha.defaultActions" -}}
 {{- if .Values.siteConfigMap }}[]
-{{- else if .Release.IsInstall }}[heal]
+{{- else if include "ovnha.isNew" . }}[heal]
+{{- else if and .Release.IsInstall .Values.backups.continuous (kindIs "invalid" (.Values.diskGuard).enabled) }}
+{{- fail "Helm cannot see the cluster, so set keeper.may to [heal] for automatic repairs, which amount to root on every node, or to [] for proposals only" }}
 {{- else if lookup "v1" "ServiceAccount" .Release.Namespace "ovnha" | dig "metadata" "annotations" "ovnha.io/heal" "" }}[heal]
 {{- else }}[]
 {{- end }}
@@ -23,7 +33,7 @@ is installed, and cannot be in values.yaml. A template includes this before it r
 
 {{- /* Says why there is no disk guard by default. Without a restore, a guard would only keep a wiped site down. */}}
 {{- define "ovnha.guardObstacle" -}}
-{{- $isAgreed := or .Release.IsInstall (has "heal" .Values.keeper.may) }}
+{{- $isAgreed := or (include "ovnha.isNew" .) (has "heal" .Values.keeper.may) }}
 {{- if .Values.siteConfigMap }}
 the chart cannot tell whether your site file allows a restore
 {{- else if not (include "ovnha.restores" .) }}
