@@ -76,7 +76,7 @@ function headline({ state, parts, backups, repair, warnings = [] }: ProtectionCh
   const hasWarning = (wanted: string): boolean => warnings.some(({ code }) => code === wanted);
   if (state === "protected" && hasWarning("backups-on-member"))
     return "Protected: a wipe would heal, but the only backups are on a member";
-  if (state === "protected") return "Protected: the site would heal a wipe of all members by itself";
+  if (state === "protected") return "Protected: the site would heal a wipe of all data directories by itself";
   if (state === "partial") return "Backed up only: everything works, but a wipe may need manual recovery";
   if (state === "unknown") return "Unknown: some of the protection could not be checked";
   if (backups === "none") return "NOT PROTECTED: found no backup of the running databases";
@@ -108,7 +108,9 @@ function lossText({ backups, parts }: ProtectionCheck): string {
 function repairText({ repair: { wouldRestore, isUnguarded, reasons, blockedForMs } }: ProtectionCheck): string {
   if (wouldRestore === true && isUnguarded === true)
     return "The keeper would restore the site by itself, unless a controller refills an empty cluster first.";
-  if (wouldRestore === true) return "The keeper would restore the site by itself.";
+  const limits =
+    "A reinstalled host needs contain in keeper.may. An outage longer than keeper.restoreMaxAgeSeconds (default: an hour) needs an operator.";
+  if (wouldRestore === true) return `The keeper would restore the site by itself.\n  ${limits}`;
   const outlook = `The keeper ${wouldRestore === false ? "would" : "might"} not restore the site: ${reasons.join("; ")}.`;
   if (blockedForMs === undefined) return outlook;
   return `${outlook}\n  That limit ends in ${duration(blockedForMs)}. In an outage before then, run \`ovnha recover\`.`;
