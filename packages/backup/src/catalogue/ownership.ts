@@ -19,7 +19,7 @@ export function siteEntries(
   // A cluster's first file can be older than its global row.
   const clusterIds = new Set(entries.filter((file) => belongsToSite(file, site)).map((file) => file.clusterId));
   return entries
-    .filter(({ clusterId }) => clusterIds.has(clusterId))
+    .filter((file) => (file.clusterId === undefined ? belongsToSite(file, site) : clusterIds.has(file.clusterId)))
     .sort((a, b) => Number(b.path === currentPath) - Number(a.path === currentPath) || b.startMs - a.startMs);
 }
 
@@ -36,7 +36,9 @@ export function sitePolicy(
   entries: readonly ContinuousEntry[],
 ): StoredPolicy | undefined {
   if (stored === undefined || belongsToSite({ clusterId: undefined, ...stored }, site)) return stored;
-  return siteEntries(entries, { site }).some(({ clusterId }) => clusterId === stored.clusterId) ? stored : undefined;
+  const isOfCluster = ({ clusterId }: ContinuousEntry): boolean =>
+    clusterId !== undefined && clusterId === stored.clusterId;
+  return siteEntries(entries, { site }).some(isOfCluster) ? stored : undefined;
 }
 
 /** Standalone databases without a global row cannot be told apart. */

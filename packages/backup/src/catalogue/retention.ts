@@ -70,7 +70,7 @@ export function totalBytes(files: readonly ContinuousEntry[]): number {
 function essentialFiles(files: readonly ContinuousEntry[]): (ContinuousEntry | undefined)[] {
   const [newest] = files;
   const ofCluster = files.filter(({ clusterId }) => clusterId === newest?.clusterId);
-  const [highest] = ofCluster.toSorted((a, b) => b.state.index - a.state.index);
+  const [highest] = ofCluster.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
   const replaced = recentlyReplaced(files).map(([last]) => last);
   return [newest, highest, without(files, ofCluster)[0], ...replaced, ...aroundLoss(ofCluster)];
 }
@@ -137,10 +137,10 @@ function isRecent(file: ContinuousEntry, [newest = file]: readonly ContinuousEnt
   return file.endMs > newest.endMs - RECENT_MS;
 }
 
-/** Returns whether a file has only a snapshot of the rows with which an earlier file ends. */
+/** Returns whether a file has only a snapshot of the rows with which an earlier file ends. Only a log index can show that. */
 function isRedundant(file: ContinuousEntry, files: readonly ContinuousEntry[]): boolean {
   const endsAlike = ({ clusterId, index }: ContinuousEntry): boolean =>
-    clusterId === file.clusterId && index === file.index;
+    clusterId === file.clusterId && index !== undefined && index === file.index;
   return !hasChanges(file) && files.some((other) => other.startMs < file.startMs && endsAlike(other));
 }
 

@@ -109,7 +109,7 @@ async function readServed(
 }
 
 /** Returns the latest acceptance in the backup directory, on the members or in the saved state. */
-async function findAcceptance(
+export async function findAcceptance(
   { database, clusterId, isChosen }: RunningDatabase,
   { site, directories: [directory], acceptedMs, signal }: ContinuityOptions,
 ): Promise<LossAcceptance | undefined> {
