@@ -68,6 +68,18 @@ export class Machine {
     await init.end();
   }
 
+  /** Hides a directory behind an empty one on the same disk, as if its bind mount were missing. The machine must be off. */
+  async cover(directory: string): Promise<void> {
+    const path = join(LAB, this.name, directory);
+    const script = 'mkdir -p "$1.empty" && chown --reference="$1" "$1.empty" && mount --bind "$1.empty" "$1"';
+    await succeeded(enter(this.#hub.pid, ["sh", "-c", script, "sh", path]));
+  }
+
+  /** Undoes {@link cover}. The machine must be off. */
+  async uncover(directory: string): Promise<void> {
+    await succeeded(enter(this.#hub.pid, ["umount", "--lazy", join(LAB, this.name, directory)]));
+  }
+
   /** Runs a command as root, and returns its output. Throws if it fails. */
   run(...command: readonly string[]): Promise<string> {
     return succeeded(this.start(command));

@@ -1,12 +1,15 @@
 /** Trials in which most or all masters are wiped under the guide's installation. The disk guard must leave the controller nothing to refill. */
 import assert from "node:assert/strict";
+import { KEYS } from "../lab/server.ts";
 import { cutPowerDuringWrites, mustHaveWrites, type PowerCut } from "../lab/timed-writes.ts";
+import { textOf } from "../processes.ts";
 import { mustLackNothing } from "./audit.ts";
 import { NODE, TIDY_MS } from "./chart.ts";
 import { boot } from "./damage.ts";
 import { installAsInGuide } from "./guide.ts";
 import { KeeperPod } from "./keeper-pod.ts";
 import type { KubernetesLab } from "./lab.ts";
+import type { Machine } from "./machine.ts";
 import type { Oracle } from "./oracle.ts";
 import type { Trial } from "./trial.ts";
 
@@ -34,6 +37,7 @@ export const REFILL: Readonly<Record<string, Trial>> = {
     await mustHeal(lab, oracle, wipeAtOnce);
     await mustHeal(lab, oracle, wipeAtOnce);
   }),
+  "refill-late-mount": trialOf("all masters boot before their bind mounts exist", mustAwaitMounts),
 };
 
 function trialOf(fault: string, outages: (lab: KubernetesLab, oracle: Oracle) => Promise<void>): Trial {
@@ -98,4 +102,28 @@ async function mustHeal(lab: KubernetesLab, oracle: Oracle, wipe: Wipe): Promise
   assert.deepEqual(complaints, [], complaints.join("; "));
   await keeper.says(/^idle/, verdict.atMs);
   await keeper.says(/^backed-up/, verdict.atMs);
+}
+
+/** The guards block every master, but that proves no wipe. The original clusters must come back with the mounts. */
+async function mustAwaitMounts(lab: KubernetesLab, oracle: Oracle): Promise<void> {
+  const keeper = new KeeperPod(lab, NODE);
+  const bootAfter = async (change: (node: Machine) => Promise<void>): Promise<void> => {
+    await Promise.all(lab.nodes.map((node) => node.powerOff()));
+    await Promise.all(lab.nodes.map(change));
+    await boot(lab);
+  };
+  await bootAfter((node) => node.cover(lab.hostFolder));
+  const isBlocked = (node: Machine): boolean =>
+    KEYS.every((key) => textOf(node.path(`${lab.hostFolder}/.ovnha-guard-${key}`)).includes("verdict wiped"));
+  await lab.until("the guards to block every master", () => lab.nodes.every(isBlocked));
+  await keeper.says(/^(acting|waiting: .*The repair is due)/);
+  // The first of these rounds may have begun before the last verdict.
+  for (let round = 0; round < 2; round++) await keeper.nextRound();
+
+  await bootAfter((node) => node.uncover(lab.hostFolder));
+  const mountedMs = Date.now();
+  oracle.before();
+  assert.deepEqual(await oracle.judge(TIDY_MS), []);
+  await keeper.says(/^idle/, mountedMs);
+  assert.doesNotMatch(keeper.log, /acting: /, "the keeper has not waited for the mounts");
 }

@@ -29,6 +29,27 @@ export const KEEPER_RESTORE_TRIALS: Readonly<Record<string, Trial>> = {
       await expectHealed(lab, await wipeAtOnce(lab), 2);
     },
   },
+  "keeper-restores-late-mount": {
+    about: "after a bare protect, two members are wiped, and the third mounts its disk late; the keeper waits for it",
+    losesNoPacket: true,
+    async damage(lab) {
+      await lab.operator.must("protect", "--yes");
+      await awaitProtection(lab);
+      const [late, ...others] = lab.members as [Host, ...Host[]];
+      await Promise.all(lab.members.map((host) => host.powerOff()));
+      await late.unmountDisk();
+      await Promise.all([late.boot(), ...others.map((host) => bootWiped(lab, host))]);
+    },
+    async act(lab) {
+      await expectHealing(lab, lab.operator, /\(same-file-systems\)|acting: /);
+      assert.doesNotMatch(await journal(lab.operator), /acting: /, "the keeper has not waited for the disk");
+      const [late] = lab.members as [Host];
+      await late.powerOff();
+      await late.mountDisk();
+      await late.boot();
+      await expectHealing(lab, lab.operator, /done: \((rebuild|restore)\).* idle/s);
+    },
+  },
 };
 
 function withDefaults(story: string, wipe: (lab: Lab) => Promise<readonly string[]>): Trial {
