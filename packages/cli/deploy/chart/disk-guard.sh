@@ -83,9 +83,13 @@ ovnha_write() (
   [[ -f $1 && $(<"$1") == "$2" ]] || { printf '%s\n' "$2" >"$1.new" && mv --force "$1.new" "$1"; }
 ) 2>/dev/null
 
+# Prints the data directory's path within its file system. It differs if a bind mount on the node is missing.
+ovnha_directory() { grep -F " $ovnha_folder " /proc/self/mountinfo | tail -n 1 | cut -d ' ' -f 4; }
+
 # ovnha_leave_verdict KEY VERDICT TEXT
 ovnha_leave_verdict() {
-  ovnha_write "$ovnha_folder/.ovnha-guard-$1" "boot $(</proc/sys/kernel/random/boot_id)"$'\n'"verdict $2"$'\n'"says $3"
+  ovnha_write "$ovnha_folder/.ovnha-guard-$1" "$(printf '%s\n' \
+    "boot $(</proc/sys/kernel/random/boot_id)" "directory $(ovnha_directory)" "verdict $2" "says $3")"
 }
 
 # ovnha_judge KEY...: leaves a verdict for each database, and lists the blocked ones in ovnha_blocked.

@@ -124,6 +124,8 @@ export type GuardVerdict = {
   readonly verdict: "admitted" | "wiped" | "refused";
   /** The guard's own words. */
   readonly message: string;
+  /** From the guard in a pod, which remembers nothing: the data directory's path within its file system. A bind mount changes it. */
+  readonly directory?: string;
 };
 
 /** What a standalone server shows beyond `_Server`. What it did not answer is absent. */

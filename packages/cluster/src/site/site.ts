@@ -156,7 +156,7 @@ export interface PlatformState extends Omit<RepairObstacles, "webhooks"> {
   readonly installedMs?: number | undefined;
   /** The UID of that workload, which changes with a reinstallation. */
   readonly workloadUid?: string | undefined;
-  /** The chart's disk guard keeps wiped members from bootstrapping a cluster, and has proven that it runs in their pods. */
+  /** The chart's disk guard keeps wiped members from bootstrapping a cluster, and has proven that it runs in their pods, unless none has started. */
   readonly hasDiskGuard?: boolean | undefined;
   /** The databases of which an operator has admitted a bootstrap within the last hour. Missing without the chart's disk guard. */
   readonly admitted?: readonly DatabaseKey[] | undefined;

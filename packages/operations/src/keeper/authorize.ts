@@ -10,7 +10,7 @@ import { countActionsToday } from "./past-actions.ts";
 import { unreadServers } from "./preconditions/absent-hosts.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { isProvenWipe } from "./proven-wipe.ts";
-import { BACKOFF, backoffOf } from "./retry.ts";
+import { BACKOFF, backoffOf, ONCE_PER_FAULT } from "./retry.ts";
 import type { ActionName, Candidate, KeeperDecision, Refusal } from "./types.ts";
 
 export const NOT_ALLOWED = "keeper.may does not allow the repair";
@@ -43,12 +43,14 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   const { failures, isDue } = backoffOf(key, attempts);
   const wait = (text: string): KeeperDecision => failureAlert(failures, title) ?? { state: "waiting", text };
   const right = allowedBy.find((entry) => mayDo(site, entry));
-  const isExhausted = retry.isExhausted(key, attempts);
+  const isProven = isProvenWipe(context, candidate);
+  // A member that its guard finds wiped again after a successful repair has a new fault, and not the same one.
+  const isExhausted = (isProven ? ONCE_PER_FAULT : retry).isExhausted(key, attempts);
   const isAtLimit =
     dailyLimit === "limited" && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts);
 
-  const seconds = isProvenWipe(context, candidate) ? 0 : Math.min(evidenceSeconds, evidenceSecondsMax);
-  const { sinceMs } = evidence.seen.get(needOf(candidate)) ?? {};
+  const seconds = isProven ? 0 : Math.min(evidenceSeconds, evidenceSecondsMax);
+  const { sinceMs, forMs = 0 } = evidence.seen.get(needOf(candidate)) ?? {};
   const hasLasted = (lasting: number): boolean => seconds === 0 || isConfirmed(evidence, needOf(candidate), lasting);
   const dueMs = sinceMs === undefined || hasLasted(seconds) ? undefined : sinceMs + 1_000 * seconds;
   const mayPrepare = right !== undefined && !isExhausted && !isAtLimit && isDue;
@@ -81,7 +83,9 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   }
 
   if (!isDue) return wait(`the last attempt did not succeed, and the keeper will retry after a delay: ${title}`);
-  return { state: "acting", right, action, key, plan, losses, text: title, dueMs };
+  // Unlike the announced time, this one follows a clock that was set meanwhile.
+  const readyMs = dueMs === undefined ? undefined : context.facts.observation.endedMs + 1_000 * seconds - forMs;
+  return { state: "acting", right, action, key, plan, losses, text: title, dueMs: readyMs };
 }
 
 /** Returns how much of the evidence time goes into preparing a new cluster's files. The keeper holds the operation lock meanwhile. */

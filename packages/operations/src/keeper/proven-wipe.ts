@@ -16,7 +16,10 @@ import { changedVolume } from "./volumes.ts";
 export function isProvenWipe({ facts: { volumes = {} } }: KeeperContext, { decisions }: Candidate): boolean {
   const isProved = (decision: Decision): boolean => {
     const wiped = takenForWiped(decision);
-    return wiped.every(isBlockedAsWiped) && changedVolume(decision, wiped, volumes) === undefined;
+    const isInPlace = ({ name, disk }: Server): boolean =>
+      disk?.guard?.directory === volumes[`${decision.database} ${name}`]?.directory;
+    const areBlocked = wiped.every((server) => isBlockedAsWiped(server) && isInPlace(server));
+    return areBlocked && changedVolume(decision, wiped, volumes) === undefined;
   };
   return decisions.flatMap(takenForWiped).length > 0 && decisions.every(isProved) && !decisions.some(hasOtherFault);
 }

@@ -7,8 +7,11 @@ import { raftMembersOf } from "../survey/raft-members.ts";
 
 type Volume = NonNullable<DiskFacts["volume"]>;
 
+/** `directory` is that of the guard's verdict. */
+type KnownVolume = Volume & { readonly serverId?: string | undefined; readonly directory?: string | undefined };
+
 /** The file system on which each member last had a file of the site's own cluster, and the id in it, by `DATABASE MEMBER`. */
-export type Volumes = Readonly<Record<string, Volume & { readonly serverId?: string | undefined }>>;
+export type Volumes = Readonly<Record<string, KnownVolume>>;
 
 /** File systems that share a pool, as with ZFS, change their size a little all the time. */
 const SIZE_PART = 0.05;
@@ -31,16 +34,16 @@ export function learnVolumes(before: Volumes, { databases }: Observation, histor
     const mayBeListed = (id: string): boolean =>
       disks.some((disk) => disk === undefined || (isOwn(disk.file, clusterId) && id in (disk.file?.servers ?? {})));
     return members.flatMap((seen) => {
-      const { file, volume } = diskOf(seen) ?? {};
+      const { file, volume, guard } = diskOf(seen) ?? {};
       const name = `${database} ${seen.member}`;
       const known = before[name];
       if (!isOwn(file, clusterId) || volume === undefined) return [];
       // A start script also joins from the folder below a mount point, with a new id.
       const isNews =
         known?.serverId === file?.serverId
-          ? !isSame(known, volume)
+          ? !isSame(known, volume) || (guard !== undefined && guard.directory !== known?.directory)
           : known?.serverId === undefined || !mayBeListed(known.serverId);
-      return isNews ? [[name, { ...volume, serverId: file?.serverId }] as const] : [];
+      return isNews ? [[name, { ...volume, serverId: file?.serverId, directory: guard?.directory }] as const] : [];
     });
   });
   return news.length === 0 ? before : Object.fromEntries([...Object.entries(before), ...news].slice(-ENTRIES_MAX));

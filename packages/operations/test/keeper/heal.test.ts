@@ -2,7 +2,19 @@
 import { describe, expect, test } from "vitest";
 import { rivals, spares } from "../recovery/surveys.ts";
 import { CLUSTER, OTHER, type State } from "../rehearse/states.ts";
-import { type Case, DISK, decisions, firstAlone, founding, LAST, last, seen, twoWiped } from "./rounds.ts";
+import {
+  type Case,
+  DISK,
+  decisions,
+  did,
+  firstAlone,
+  founding,
+  LAST,
+  last,
+  seen,
+  twoWiped,
+  VOLUMES,
+} from "./rounds.ts";
 
 type Fault = (state: State) => State;
 
@@ -17,6 +29,7 @@ const observed = (addresses: string[] | undefined) => ({
 });
 const STANDARD: Case = { may: ["heal"], backups: continuous(), observed: observed([]) };
 const BLOCKED = { m1: "wiped", m2: "wiped", m3: "wiped" } as const;
+const BOUND = Object.fromEntries(Object.entries(VOLUMES).map(([name, one]) => [name, { ...one, directory: "/data" }]));
 
 describe("heal", () => {
   test.each<[string, Fault]>([
@@ -66,11 +79,22 @@ describe("a wipe that the guards prove", () => {
     expect(decisions(fault, { ...STANDARD, guards })[0]).toMatchObject({ state: "acting", action });
   });
 
+  test("gets a second rejoin on the same day, unlike another wipe", () => {
+    const given = { ...STANDARD, actions: [did("rejoin m1")] };
+    expect(last(oneWiped, { ...given, guards: { m1: "wiped" } })).toMatchObject({ state: "acting", action: "rejoin" });
+    expect(last(oneWiped, given).code).toBe("already-tried");
+  });
+
   test.each<[string, Fault, Case]>([
     ["one guard has not run in this boot", allWiped, { guards: { m1: "wiped", m2: "wiped" } }],
     ["one guard has found another file system", allWiped, { guards: { ...BLOCKED, m3: "refused" } }],
     ["one file was deleted after its server had started", allWiped, { guards: { ...BLOCKED, m3: "admitted" } }],
     ["a directory has moved to the root file system", allWiped, { guards: BLOCKED, m1: { ...DISK, isRoot: true } }],
+    [
+      "a pod has another directory of the same disk, as before a bind mount",
+      allWiped,
+      { guards: BLOCKED, volumes: BOUND },
+    ],
     ["the keeper has never seen the member's file", oneWiped, { guards: { m1: "wiped" }, volumes: {} }],
     ["a host is down", (state) => twoWiped(state).with("unreachable", 3), { guards: BLOCKED }],
     ["an operator holds the lock", allWiped, { guards: BLOCKED, otherOperation: "a restore is running" }],

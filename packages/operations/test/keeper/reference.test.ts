@@ -68,6 +68,7 @@ ${rows(limits)}
 To avoid reacting to a brief fault, most actions wait for \`evidenceSeconds\`. Every check during that time must call for the same repair.
 There must be at least ${SIGHTINGS_MIN} checks, with pauses of at most ${GAP_MS_MAX / 1_000} s between them. The checks themselves may take any time.
 \`rejoin\`, \`rebuild\` and \`restore\` start at once if [the disk guards prove the wipe](../operate/keeper.md#how-soon-it-repairs).
+Each proven wipe is a new fault, so it may get another \`rejoin\` on the same day.
 If a member cannot be read, \`contain\` and \`resume\` wait until it has been silent for \`evidenceSeconds\`, but at most ${ACTIONS.contain.silenceSecondsMax} s.
 After an unsuccessful attempt, the keeper waits ${BACKOFF.firstMs / 1_000} s before any retry, and doubles the delay each time, up to ${BACKOFF.mostMs / 60_000} minutes.
 

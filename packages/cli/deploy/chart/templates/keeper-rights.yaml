@@ -9,6 +9,10 @@ rules:
   # kubectl delete watches until the pod is gone. The policy in rights.yaml limits deletions by the name of the pod.
   - { apiGroups: [""], resources: [pods], verbs: [create, delete, watch] }
   - { apiGroups: [batch], resources: [jobs], verbs: [create, delete] }
+  {{- if .Values.diskGuard.enabled }}
+  # It withdraws an admission that has been used, so that the next wipe is guarded again.
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [ovnha-disk-guard-record], verbs: [patch] }
+  {{- end }}
   {{- include "ovnha.workloads" . | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

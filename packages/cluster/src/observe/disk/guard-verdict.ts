@@ -1,6 +1,6 @@
 /**
  * The file in which a disk guard leaves its verdict, beside the database file. The guards in pods write it from a shell, so it
- * consists of lines that begin with a word: `boot`, `verdict` and any number of `says`. Other lines are ignored.
+ * consists of lines that begin with a word: `boot`, `verdict`, `directory` and any number of `says`. Other lines are ignored.
  */
 import { type DatabaseKey, folderOf } from "../../site/profile.ts";
 import type { GuardVerdict } from "../types.ts";
@@ -32,5 +32,6 @@ export function parseGuardVerdict(lines: readonly string[], bootId: string | und
   const message = values("says")
     .join(" ")
     .replace(/[\p{Cc}\p{Cf}\s]+/gu, " ");
-  return { verdict, message: message.trim() };
+  const [directory] = values("directory");
+  return { verdict, message: message.trim(), ...(directory && { directory }) };
 }

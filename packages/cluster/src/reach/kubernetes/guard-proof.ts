@@ -23,8 +23,8 @@ export type GuardedPod = {
 export type DiskGuardState =
   /** `silent` pods could not be asked, but have the spec of a pod with proof. */
   | { readonly kind: "proven"; readonly proven: number; readonly silent: readonly string[] }
-  /** `unguarded`: installing it again would help. `unverified`: it may or may not work. */
-  | { readonly kind: "unguarded" | "unverified"; readonly reason: string };
+  /** `unguarded`: installing it again would help. `unverified`: it may or may not work. `isPending`: its pods have yet to start. */
+  | { readonly kind: "unguarded" | "unverified"; readonly reason: string; readonly isPending?: boolean };
 
 /** Whether a pod has the proof, by the pod's name. A pod that did not answer is missing. */
 export type Proofs = ReadonlyMap<string, boolean>;
@@ -101,8 +101,10 @@ export function judgeDiskGuard(
   const silent = pods.filter((pod) => !proven.includes(pod));
   const isLikeProven = ({ template }: GuardedPod): boolean =>
     template !== undefined && proven.some((pod) => pod.template === template);
-  if (proven.length === 0 || !silent.every(isLikeProven))
-    return unverified("the ovn-central pods could not be asked whether the disk guard has run in them");
+  if (proven.length === 0 || !silent.every(isLikeProven)) {
+    const reason = "the ovn-central pods could not be asked whether the disk guard has run in them";
+    return { kind: "unverified", reason, isPending: true };
+  }
 
   const untested = pods.flatMap(({ starters }) => starters).find(({ image }) => !isTested(image));
   if (untested !== undefined) {

@@ -230,11 +230,14 @@ export class Keeper {
     await this.#announce({ site, facts: survey, decision });
     if (decision.state !== "acting") return undefined;
 
+    const evidence = this.#evidence;
     if (changesOwnCluster) this.#evidence = undefined;
     const { failures } = backoffOf(decision.key, this.#attempts(survey));
     const result = await executeAction({ site, decision, survey, state: this.#state, signal, onProgress });
     this.#decidedMs = performance.now();
     if (result.outcome === "refused") this.#noteRefusal(decision);
+    // If only files were prepared, the next round shows whether the fault has really changed.
+    if (result.outcome === "refused" && decision.dueMs !== undefined) this.#evidence = evidence;
     this.#reporter.result(decision, result);
     // If two actions fail in turn, every round has one that is due, and no decision would raise this alert.
     const alert = result.outcome === "done" ? undefined : failureAlert(failures + 1, result.text);

@@ -67,6 +67,7 @@ const volume = z.object({
   sizeBytes: z.number(),
   isRoot: z.boolean(),
   serverId: z.string().optional(),
+  directory: z.string().optional(),
 });
 const observedCluster = z.object({
   commit: z.object({ index: z.number(), atMs: z.number() }).optional(),

@@ -35,7 +35,8 @@ function faultOf({ databases }: Observation): string {
       const disk = diskOf(seen);
       const { file, volume } = disk ?? {};
       const isConnected = serverRowOf(seen)?.connected === true;
-      return [disk !== undefined, file?.clusterId, file?.serverId, volume?.type, volume?.isRoot, isConnected];
+      const identity = [file?.format, file?.clusterId, file?.serverId];
+      return [disk !== undefined, identity, volume?.type, volume?.isRoot, isConnected];
     }),
   );
 }

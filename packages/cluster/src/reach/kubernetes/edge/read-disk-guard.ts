@@ -42,7 +42,9 @@ export async function readGuardOfPlatform(
   const configMaps = await kubectlGet(at, [...DISK_GUARD_OBJECTS, "--ignore-not-found"], signal).catch(skipUnreadable);
   if (configMaps === undefined) return {};
   const state = isGuardedSpec(central.podSpec) ? await readDiskGuard(at, configMaps, pods, signal) : undefined;
-  return { hasDiskGuard: state?.kind === "proven", admitted: admittedIn(configMaps, Date.now()) };
+  // After a power cut, no pod has started yet. Holding them would keep the guard from proving the wipe.
+  const hasDiskGuard = state !== undefined && (state.kind === "proven" || state.isPending === true);
+  return { hasDiskGuard, admitted: admittedIn(configMaps, Date.now()) };
 }
 
 /** Returns whether the guard was ever installed in this workload. */
