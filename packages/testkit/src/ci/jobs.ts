@@ -54,7 +54,7 @@ const HOSTS: Suite = {
   file: "packages/testkit/test/lab/trials.long.test.ts",
   variable: "OVNHA_TRIALS",
   cases: Object.keys(HOST_TRIALS),
-  essential: ["protected-tls", "keeper-restores", "offsite", "all-wiped", "colleague-undoes", "erase-outsider"],
+  essential: ["protected-tls", "keeper-restores", "colleague-undoes", "erase-outsider"],
 };
 const PAIRS: Suite = {
   name: "pairs",
