@@ -105,11 +105,12 @@ function lossText({ backups, parts }: ProtectionCheck): string {
   return `${loss}\n  That requires the backups on ${backups.host}, a member, to survive. ${otherwise}.`;
 }
 
-function repairText({ repair: { wouldRestore, isUnguarded, reasons, blockedForMs } }: ProtectionCheck): string {
+function repairText({ repair: { wouldRestore, isUnguarded, reasons, blockedForMs }, parts }: ProtectionCheck): string {
   if (wouldRestore === true && isUnguarded === true)
     return "The keeper would restore the site by itself, unless a controller refills an empty cluster first.";
-  const limits =
-    "A reinstalled host needs contain in keeper.may. An outage longer than keeper.restoreMaxAgeSeconds (default: an hour) needs an operator.";
+  // The chart's guard also works on a reinstalled node.
+  const hasChart = parts.some(({ name }) => name === "gate");
+  const limits = `${hasChart ? "" : "A reinstalled host needs contain in keeper.may. "}An outage longer than keeper.restoreMaxAgeSeconds (default: an hour) needs an operator.`;
   if (wouldRestore === true) return `The keeper would restore the site by itself.\n  ${limits}`;
   const outlook = `The keeper ${wouldRestore === false ? "would" : "might"} not restore the site: ${reasons.join("; ")}.`;
   if (blockedForMs === undefined) return outlook;

@@ -24,6 +24,11 @@ function isSame(before: Volume | undefined, now: Volume | undefined): boolean {
   return isSameSize && before.type === now.type && before.isRoot === now.isRoot;
 }
 
+/** The kernel marks a directory that was removed while a container had it mounted. */
+function hasMoved(before: string | undefined, now: string | undefined): boolean {
+  return before !== undefined && now !== undefined && now !== before && now !== `${before}//deleted`;
+}
+
 /** Returns `before` itself if the observation shows nothing new. */
 export function learnVolumes(before: Volumes, { databases }: Observation, history: History): Volumes {
   const news = databases.flatMap((observed) => {
@@ -64,7 +69,7 @@ export function changedVolume(
   const doubtful = servers.find(({ name, disk, file }) => {
     const known = volumes[`${database} ${name}`];
     const hasKnownFile = isOwn(file, clusterId) && (known?.serverId ?? file?.serverId) === file?.serverId;
-    return !hasKnownFile && !isSame(known, disk?.volume);
+    return !hasKnownFile && (!isSame(known, disk?.volume) || hasMoved(known?.directory, disk?.guard?.directory));
   });
   if (doubtful === undefined) return undefined;
   return volumes[`${database} ${doubtful.name}`] === undefined

@@ -79,6 +79,12 @@ describe("a wipe that the guards prove", () => {
     expect(decisions(fault, { ...STANDARD, guards })[0]).toMatchObject({ state: "acting", action });
   });
 
+  test("is no wipe if the pods have another directory of the same disk, as before a bind mount", () => {
+    const given = { ...STANDARD, guards: BLOCKED, volumes: BOUND };
+    expect(decisions(allWiped, { ...given, directory: "/data" })[0]?.state).toBe("acting");
+    expect(last(allWiped, { ...given, directory: "/etc/origin/ovn" }).code).toBe("same-file-systems");
+  });
+
   test("gets a second rejoin on the same day, unlike another wipe", () => {
     const given = { ...STANDARD, actions: [did("rejoin m1")] };
     expect(last(oneWiped, { ...given, guards: { m1: "wiped" } })).toMatchObject({ state: "acting", action: "rejoin" });
@@ -90,11 +96,7 @@ describe("a wipe that the guards prove", () => {
     ["one guard has found another file system", allWiped, { guards: { ...BLOCKED, m3: "refused" } }],
     ["one file was deleted after its server had started", allWiped, { guards: { ...BLOCKED, m3: "admitted" } }],
     ["a directory has moved to the root file system", allWiped, { guards: BLOCKED, m1: { ...DISK, isRoot: true } }],
-    [
-      "a pod has another directory of the same disk, as before a bind mount",
-      allWiped,
-      { guards: BLOCKED, volumes: BOUND },
-    ],
+    ["the guard does not say which directory its pod has", allWiped, { guards: BLOCKED, volumes: BOUND }],
     ["the keeper has never seen the member's file", oneWiped, { guards: { m1: "wiped" }, volumes: {} }],
     ["a host is down", (state) => twoWiped(state).with("unreachable", 3), { guards: BLOCKED }],
     ["an operator holds the lock", allWiped, { guards: BLOCKED, otherOperation: "a restore is running" }],

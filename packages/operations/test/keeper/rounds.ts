@@ -28,10 +28,17 @@ export const seen = (index = LAST, term = 7, more: { cutTo?: number } = {}): His
 /** What the disk guard has decided in this boot, by member. */
 type Verdicts = Readonly<Record<string, NonNullable<DiskFacts["guard"]>["verdict"]>>;
 
-export function onDisks(survey: Survey, volumeOf: (member: string) => typeof DISK, guards: Verdicts = {}): Survey {
+export function onDisks(
+  survey: Survey,
+  volumeOf: (member: string) => typeof DISK,
+  guards: Verdicts = {},
+  directory?: string,
+): Survey {
   const factsOf = (member: string) => ({
     volume: volumeOf(member),
-    ...(guards[member] && { guard: { verdict: guards[member], message: "the guard's words" } }),
+    ...(guards[member] && {
+      guard: { verdict: guards[member], message: "the guard's words", ...(directory && { directory }) },
+    }),
   });
   const databases = survey.observation.databases.map((one) => ({
     ...one,
@@ -72,6 +79,8 @@ export type Case = More &
     limits?: KeeperLimits;
     m1?: typeof DISK;
     guards?: Verdicts;
+    /** Where the guards find the data directory within its file system. */
+    directory?: string;
     /** The time between two rounds, and the part of it in which a keeper that runs in real time pauses. */
     pace?: { readonly everyMs: number; readonly pausedMs: number; readonly lateMs?: number };
     settings?: Partial<typeof site>;
@@ -84,6 +93,7 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
     limits,
     m1 = DISK,
     guards,
+    directory,
     pace,
     actions = [],
     volumes = VOLUMES,
@@ -100,7 +110,12 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
     settings,
     ...more
   } = given;
-  const survey = onDisks(surveyOf(fault, { history: seen(), ...more }), (name) => (name === "m1" ? m1 : DISK), guards);
+  const survey = onDisks(
+    surveyOf(fault, { history: seen(), ...more }),
+    (name) => (name === "m1" ? m1 : DISK),
+    guards,
+    directory,
+  );
   let evidence: KeeperEvidence | undefined;
   return [0, 1, 2, 3, 4].map((round) => {
     const atMs = survey.observation.endedMs + (pace?.everyMs ?? 20_000) * round;

@@ -112,13 +112,12 @@ async function mustAwaitMounts(lab: KubernetesLab, oracle: Oracle): Promise<void
     await Promise.all(lab.nodes.map(change));
     await boot(lab);
   };
+  const coveredMs = Date.now();
   await bootAfter((node) => node.cover(lab.hostFolder));
   const isBlocked = (node: Machine): boolean =>
     KEYS.every((key) => textOf(node.path(`${lab.hostFolder}/.ovnha-guard-${key}`)).includes("verdict wiped"));
   await lab.until("the guards to block every master", () => lab.nodes.every(isBlocked));
-  await keeper.says(/^(acting|waiting: .*The repair is due)/);
-  // The first of these rounds may have begun before the last verdict.
-  for (let round = 0; round < 2; round++) await keeper.nextRound();
+  await keeper.says(/^(acting|(waiting|needs-person): \(same-file-systems\))/, coveredMs);
 
   await bootAfter((node) => node.uncover(lab.hostFolder));
   const mountedMs = Date.now();

@@ -97,6 +97,12 @@ export function judgeDiskGuard(
     ({ name, starters }) => proofs.get(name) === false && !starters.some((one) => one.isWaiting),
   );
   if (failed !== undefined) return unguarded(`the pod ${failed.name} has no proof that the disk guard has run in it`);
+  const untested = pods.flatMap(({ starters }) => starters).find(({ image }) => !isTested(image));
+  if (untested !== undefined) {
+    const range = `v${GUARDED_VERSIONS[0]} to v${GUARDED_VERSIONS.at(-1)}`;
+    return unverified(`the disk guard was tested with Kube-OVN ${range}, but the image is ${untested.image}`);
+  }
+
   const proven = pods.filter(({ name }) => proofs.get(name) === true);
   const silent = pods.filter((pod) => !proven.includes(pod));
   const isLikeProven = ({ template }: GuardedPod): boolean =>
@@ -104,12 +110,6 @@ export function judgeDiskGuard(
   if (proven.length === 0 || !silent.every(isLikeProven)) {
     const reason = "the ovn-central pods could not be asked whether the disk guard has run in them";
     return { kind: "unverified", reason, isPending: true };
-  }
-
-  const untested = pods.flatMap(({ starters }) => starters).find(({ image }) => !isTested(image));
-  if (untested !== undefined) {
-    const range = `v${GUARDED_VERSIONS[0]} to v${GUARDED_VERSIONS.at(-1)}`;
-    return unverified(`the disk guard was tested with Kube-OVN ${range}, but the image is ${untested.image}`);
   }
   return { kind: "proven", proven: proven.length, silent: silent.map(({ name }) => name) };
 }
