@@ -45,7 +45,7 @@ function rowsCheck({ steps }: Pick<Plan, "steps">, servers: readonly ServerRef[]
     .find(({ server }) => server.databaseName === servers[0]?.databaseName);
   return async (running) => {
     if (proof === undefined) return;
-    await proveLoaded(running, sourceRows(proof.counted, context), context).catch((error: unknown) => {
+    await proveLoaded(servers, sourceRows(proof.counted, context), context, running).catch((error: unknown) => {
       if (error instanceof MissingRowsError) throw error;
     });
   };

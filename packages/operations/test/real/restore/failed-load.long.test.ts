@@ -94,6 +94,17 @@ describe.skipIf(realOvs() === "skip").concurrent("a restore whose servers lack t
     expect(running(lab, "nb")).toEqual(["m1", "m3"]);
   });
 
+  test("also stops a server that starts only after the others were found empty", async ({ expect }) => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    spoil(lab, lab.servers("nb"), "unknown table");
+    const mark = join(lab.folder, "stopped");
+    runBefore(lab, "stop", lab.server("m1"), ["sh", "-c", '[ ! -e "$0" ] || touch "$0.again"; touch "$0"', mark]);
+    runBefore(lab, "start", lab.server("m3"), ["sh", "-c", 'until [ -e "$0.again" ]; do sleep 0.1; done', mark]);
+    const result = await run(lab, withLongTimer(await planRollback(lab, ["nb"])), false);
+    expect(result).toMatchObject({ outcome: "stopped", step: "start" });
+    expect(running(lab, "nb")).toEqual([]);
+  });
+
   // The first stop of each server ends the old cluster, and the second one follows the failure.
   test.for([
     ["before ovnha looks", "sb"],

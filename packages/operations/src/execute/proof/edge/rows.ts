@@ -36,13 +36,22 @@ export function sourceRows(counted: FactRef, context: Context): RowCounts {
  * Shows that every server that answers has loaded its new file. A server does so before it accepts connections, so waiting cannot
  * cure a loss. Southbound only fails here if it is empty, because ovn-northd may already have adapted it to Northbound.
  *
+ * All servers get the same data. So if a majority has answered, and each answer is empty, those that are still starting count as
+ * empty too. `running` are the servers that are worth asking.
+ *
  * @throws MissingRowsError, or the error of a server if none answers
  */
-export async function proveLoaded(servers: readonly ServerRef[], source: RowCounts, context: Context): Promise<void> {
-  const readings = await readMost(servers, source, context);
+export async function proveLoaded(
+  servers: readonly ServerRef[],
+  source: RowCounts,
+  context: Context,
+  running: readonly ServerRef[] = servers,
+): Promise<void> {
+  const readings = await readMost(running, source, context);
+  const areAllEmpty = hasQuorum(readings, servers.length) && readings.every(({ loss }) => loss?.extent === "all");
   const isFinal = ({ server, loss }: Reading): boolean =>
     server.databaseName === DATABASE_NAMES.nb || loss?.extent === "all";
-  await refuseLosses(readings.filter(isFinal), context);
+  await refuseLosses(readings.filter(isFinal), context, areAllEmpty ? servers : undefined);
 }
 
 /**
@@ -88,7 +97,12 @@ async function readMost(servers: readonly ServerRef[], source: RowCounts, contex
   return servers.flatMap((server) => readings.filter((reading) => reading.server === server));
 }
 
-async function refuseLosses(readings: readonly Reading[], context: Context): Promise<void> {
+/** `empty` defaults to the servers whose readings have no rows. */
+async function refuseLosses(
+  readings: readonly Reading[],
+  context: Context,
+  empty?: readonly ServerRef[],
+): Promise<void> {
   const failed = readings.filter(({ loss }) => loss !== undefined);
   const [first] = failed;
   if (first?.loss === undefined) return;
@@ -97,7 +111,7 @@ async function refuseLosses(readings: readonly Reading[], context: Context): Pro
   const quotes = await quoteLoadError(server, context);
   throw new MissingRowsError(
     [`${server.databaseName} on ${alike.join(", ")} ${loss.text}`, ...quotes].join("; "),
-    failed.filter((one) => one.loss?.extent === "all").map((one) => one.server),
+    empty ?? failed.filter((one) => one.loss?.extent === "all").map((one) => one.server),
   );
 }
 
