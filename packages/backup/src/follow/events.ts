@@ -21,8 +21,8 @@ export type NewFileReason = "start" | "cannot-resume" | "schema" | "new-cluster"
 /** Why a file was deleted: the retention policy does not keep it, or the disk has stayed full. */
 export type RemovalReason = "expired" | "disk-full";
 
-export type FollowEvent = { readonly database: string } & /** For a standalone database, `clusterId` is `standalone`. */
-(
+/** The `clusterId` of a standalone database is `standalone`. */
+export type FollowEvent = { readonly database: string } & (
   | { readonly type: "file"; readonly path: string; readonly reason: NewFileReason; readonly clusterId: string }
   /** The current file continues from another connection. */
   | { readonly type: "resumed"; readonly path: string; readonly remote: string }
