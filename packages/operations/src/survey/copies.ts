@@ -68,6 +68,8 @@ export type Copies = {
     readonly members: number;
     /** The earliest sign of its cluster. */
     readonly firstMs: number | undefined;
+    /** One of its backups was read from a running server. An emergency copy can be made long after the cluster has stopped. */
+    readonly wasSeenServing?: boolean | undefined;
     /** When an operator last chose it. */
     readonly decidedMs: number | undefined;
     /** When a backup last found it to continue the earlier ones. */
@@ -139,6 +141,7 @@ export function sourceOf(database: Database, id: string, nowMs: number): Copies[
     size: sizeOfData(database, id),
     members: own?.length ?? 0,
     firstMs: backupsOf(database, id)?.firstMs ?? clusterOf(database, id, nowMs).firstMs,
+    wasSeenServing: (backupsOf(database, id)?.recent?.length ?? 0) > 0,
     decidedMs: lastDecisionMs(database, family),
     confirmedMs: lastConfirmationMs(database, family, nowMs),
   };

@@ -82,8 +82,8 @@ function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy
   // A member that has bootstrapped alone has a leader too, and a wrong clock can make it look like the original.
   const prevails = sourceHasLeader && source.members >= copy.servers.length;
   // A wipe bootstrap follows its original. Rows from before the first backup of a lost cluster are those of an earlier installation.
-  if (source.members === 0 && copy.ownRows !== 0 && (copy.lastWriteMs ?? Number.NaN) < (source.firstMs ?? Number.NaN))
-    return false;
+  const isEarlier = source.wasSeenServing === true && (copy.lastWriteMs ?? Number.NaN) < (source.firstMs ?? Number.NaN);
+  if (source.members === 0 && copy.ownRows !== 0 && isEarlier) return false;
   const isSmall =
     copy.ownRows === 0 ||
     (copy.size ?? Number.POSITIVE_INFINITY) <= smallSize(source, copy, prevails && copy.servers.length > 0);

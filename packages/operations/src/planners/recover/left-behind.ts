@@ -76,6 +76,7 @@ function keptBy(situation: Situation, outcome: Outcome, nowMs: number): KeptSour
     clusterId,
     members: source.members,
     firstMs: source.firstMs,
+    wasSeenServing: source.wasSeenServing,
     decidedMs: family.decidedMs,
     confirmedMs: family.confirmedMs,
     index: file === undefined ? Math.max(0, ...holders.map(lastIndexOf)) : (file.index ?? 0),
