@@ -11,27 +11,26 @@ import {
   folderOf,
   runnerAt,
 } from "@ovnha/cluster/internal/core";
-import { DbFileError } from "@ovnha/dbfile";
 import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
-import { ioError } from "../../store/edge/io-error.ts";
 import { replaceFile } from "@ovnha/client/util/edge/files";
 import { needsAdmission, withAdmission, withoutIds } from "../admission.ts";
-import { blockingVerdict, type Whereabouts } from "../guard-verdict.ts";
-import { formatRemembered, IDENTITY_PATH, parseRemembered, type Remembered, type RememberedFile } from "../identity.ts";
-import { type Mount, mountOf, parseMounts } from "../mounts.ts";
-import {
-  type CheckFacts,
-  type CheckFinding,
-  type CheckVerdict,
-  type DatabaseFacts,
-  type DirectoryFacts,
-  checkFolders,
-  type StalePid,
-} from "../verdict.ts";
+import { blockingVerdict } from "../guard-verdict.ts";
+import { formatRemembered, IDENTITY_PATH, type Remembered, type RememberedFile } from "../identity.ts";
+import { parseMounts } from "../mounts.ts";
+import { type CheckFacts, type CheckFinding, type CheckVerdict, type DatabaseFacts, checkFolders } from "../verdict.ts";
 import { readAdmission, useAdmission } from "./admission.ts";
 import { type Inspector, localInspector, remoteInspector } from "./inspector.ts";
 import { leaveVerdict } from "./leave-verdict.ts";
+import {
+  inspectFile,
+  inspectFolder,
+  inspectIdentity,
+  nearestWhereabouts,
+  readRemembered,
+  reasonOf,
+  stalePid,
+} from "./member-facts.ts";
 import { inspectRam } from "./ram.ts";
 import { recreateDirectory } from "./recreate-directory.ts";
 
@@ -283,108 +282,6 @@ function relocate(path: string, moved: Readonly<Record<string, string>>): string
       .filter(([folder]) => path === folder || path.startsWith(`${folder}/`))
       .sort(([a], [b]) => b.length - a.length)[0] ?? [];
   return from === undefined || to === undefined ? path : `${to}${path.slice(from.length)}`;
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
-async function inspectFolder(
-  inspector: Inspector,
-  path: string,
-  mounts: readonly Mount[],
-  files: readonly DatabaseFacts[],
-): Promise<DirectoryFacts> {
-  try {
-    const found = await inspector.stat(path);
-    if (found === undefined) return { state: "missing", path };
-    if (found.kind !== "folder")
-      return { state: "not a folder", path, what: found.kind === "file" ? "a file" : "a device or a socket" };
-    const realPath = await inspector.real(path);
-    // A server recreates its file at each compaction, so the owner of the file is the server's user.
-    const [serverUid = found.uid] = files.flatMap((each) =>
-      each.state === "present" && folderOf(each.file.path) === path ? [each.uid] : [],
-    );
-    const { bytes, inodes } = await inspector.free(path, serverUid);
-    const { uid, gid, user, group, mode } = found;
-    return {
-      state: "present",
-      path,
-      realPath,
-      uid,
-      gid,
-      user,
-      group,
-      mode,
-      freeBytes: bytes,
-      freeInodes: inodes,
-      mount: mountOf(realPath, mounts),
-      names: await inspector.names(path),
-    };
-  } catch (error) {
-    return { state: "unreadable", path, reason: reasonOf(error) };
-  }
-}
-
-async function inspectFile(inspector: Inspector, path: string, mounts: readonly Mount[]): Promise<DatabaseFacts> {
-  try {
-    const found = await inspector.stat(path);
-    if (found === undefined) return { state: "missing", path };
-    const { damage, ...identity } = await inspector.identity(path);
-    const { sizeBytes, modifiedMs, inode, uid, mode } = found;
-    const folder = await inspector.stat(folderOf(path));
-    const directory = folder && { uid: folder.uid, gid: folder.gid, mode: folder.mode };
-    const place = await whereabouts(inspector, path, mounts);
-    const file = { ...identity, path, sizeBytes, modifiedMs, inode, ...place, directory };
-    return { state: "present", file, uid, mode, damage };
-  } catch (error) {
-    // A program that is missing says nothing about the file.
-    if (error instanceof BackupError && error.code === "NO_TOOL") throw error;
-    // On another host, the error is that of ovsdb-tool, which does not tell damage from other failures.
-    const isDamaged = error instanceof DbFileError ? !["IO", "LIMIT"].includes(error.code) : !inspector.isHere;
-    return { state: isDamaged ? "damaged" : "unreadable", path, reason: reasonOf(error) };
-  }
-}
-
-async function whereabouts(inspector: Inspector, path: string, mounts: readonly Mount[]): Promise<Whereabouts> {
-  const mount = mountOf(await inspector.real(path), mounts);
-  if (mount === undefined) return { fileSystem: "unknown" };
-  const { type, mountPoint, root } = mount;
-  const sizeBytes = await inspector.capacity(path).catch(() => undefined);
-  return { fileSystem: type, volume: sizeBytes === undefined ? undefined : { mountPoint, root, sizeBytes } };
-}
-
-/** A missing directory is judged by its nearest ancestor. If it was a mount point, that is on another volume. */
-async function nearestWhereabouts(inspector: Inspector, path: string, mounts: readonly Mount[]): Promise<Whereabouts> {
-  let nearest = path;
-  while (nearest !== dirname(nearest) && (await inspector.stat(nearest)) === undefined) nearest = dirname(nearest);
-  return await whereabouts(inspector, nearest, mounts);
-}
-
-async function stalePid(inspector: Inspector, path: string): Promise<StalePid | undefined> {
-  const text = await inspector.text(path).catch(() => undefined);
-  const pid = Number.parseInt(text ?? "", 10);
-  if (Number.isNaN(pid) || (await inspector.stat(`/proc/${pid}`)) !== undefined) return undefined;
-  return { path, pid };
-}
-
-async function inspectIdentity(
-  inspector: Inspector,
-  path: string,
-): Promise<Pick<CheckFacts, "remembered" | "identityError">> {
-  try {
-    return { remembered: await readRemembered(inspector, path) };
-  } catch (error) {
-    return { remembered: undefined, identityError: error instanceof BackupError ? error.reason : reasonOf(error) };
-  }
-}
-
-/** Undefined: no identity was remembered yet. */
-async function readRemembered(inspector: Inspector, path: string): Promise<Remembered | undefined> {
-  const text = await inspector.text(path).catch((error: unknown) => {
-    throw ioError(error, path);
-  });
-  return text === undefined ? undefined : parseRemembered(text, path);
 }
 
 /** What exists now, and what was remembered about other files. With `replace`, missing files are forgotten. */
