@@ -101,6 +101,6 @@ describe.skipIf(realOvs() === "skip")("a standalone site", { timeout: 400_000 },
     await wipe(lab);
     await startEmpty(lab);
     await expectRun(lab, "accept --yes", 0);
-    await addBackedUpSwitch(lab, "anew");
+    await addBackedUpSwitch(lab, "reinstalled");
   });
 });
