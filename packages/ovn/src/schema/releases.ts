@@ -30,7 +30,7 @@ export function compareVersions(a: string, b: string): number {
 /** Says which release a server's schema belongs to, as far as the known releases tell. */
 export function describeSchema(releases: readonly ReleaseFacts[], { version }: DatabaseSchema): string {
   if (version === undefined) return "a schema without a version";
-  const same = releases.find((release) => release.version === version);
+  const same = releases.findLast((release) => release.version === version);
   if (same !== undefined) return `schema ${version} (OVN ${same.name})`;
   const older = releases.findLast((release) => compareVersions(release.version, version) < 0);
   const newer = releases.find((release) => compareVersions(release.version, version) > 0);

@@ -163,6 +163,14 @@ test("a value that a later release adds to an enumeration can be read, and writt
   const _: Insert<Northbound, "ACL"> = { direction: "to-lport" };
 });
 
+test("a program can require OVN 26.09, for which a development version before it is too old", async () => {
+  await using released = await startServer({ schema: Southbound.literal });
+  await using sb = await openSouthbound({ remote: released.remote, oldest: "26.09" });
+  expect(sb.has("SB_Global", "nb_cfg_timestamp")).toBe(true);
+  await using earlier = await startServer({ schema: cutTo(Southbound.literal, SOUTHBOUND_RELEASES, "26.03.90") });
+  await expect(openSouthbound({ remote: earlier.remote, oldest: "26.09" })).rejects.toThrow("(OVN 26.03.90)");
+});
+
 test("the Southbound database has its own releases", async () => {
   await using server = await startServer({ schema: cutTo(Southbound.literal, SOUTHBOUND_RELEASES, "25.03") });
   await using sb = await openSouthbound({ remote: server.remote, oldest: "25.03" });

@@ -43,7 +43,7 @@ describe.each([
 
 test("Northbound has 30 tables in 23.03, 34 in 25.03 and 39 since 26.03", () => {
   const schemas = NORTHBOUND_RELEASES.map(({ name }) => cutTo(Northbound.literal, NORTHBOUND_RELEASES, name));
-  expect(schemas.map((schema) => parseSchema(schema).tables.size)).toEqual([30, 34, 39, 39]);
+  expect(schemas.map((schema) => parseSchema(schema).tables.size)).toEqual([30, 34, 39, 39, 39]);
 });
 
 test("a network function needs no output port, because the vtap mode has none", () => {
