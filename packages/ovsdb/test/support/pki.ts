@@ -13,6 +13,8 @@ export type Wanted = {
   /** `YYYYMMDDHHMMSSZ`. */
   readonly from?: string;
   readonly until?: string;
+  /** Makes an RSA key of this size instead of an elliptic one. */
+  readonly rsaBits?: number;
 };
 
 const openssl = (dir: string, ...args: readonly string[]): string =>
@@ -62,12 +64,12 @@ export class Authority {
     );
   }
 
-  issue({ name, names, from = "20200101000000Z", until = "20991231235959Z" }: Wanted): KeyPair {
+  issue({ name, names, rsaBits, from = "20200101000000Z", until = "20991231235959Z" }: Wanted): KeyPair {
     const san = names === undefined ? [] : ["-addext", `subjectAltName=${names}`];
     openssl(
       this.dir,
       "req",
-      ...FRESH_KEY,
+      ...(rsaBits === undefined ? FRESH_KEY : ["-newkey", `rsa:${rsaBits}`, "-nodes"]),
       "-keyout",
       `${name}.key`,
       "-out",

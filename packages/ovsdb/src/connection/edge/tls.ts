@@ -60,7 +60,7 @@ export interface TlsSource {
 export function memoryTls(material: TlsMaterial & Omit<TlsOptions, "bootstrapCa">): TlsSource {
   const { ca, cert, key, ...options } = material;
   checkTrust(options, ca);
-  checkPair(cert, key, "cert and key");
+  checkPair({ cert, key }, "cert and key", options);
   return { options, load: () => Promise.resolve({ ca, cert, key }) };
 }
 
@@ -97,7 +97,7 @@ export function filesTls(files: TlsFiles): TlsSource {
     try {
       const stamps = await stampsOf(paths, optional);
       if (good?.stamps === stamps) return good.material;
-      const material = await readAll(paths, optional);
+      const material = await readAll(paths, optional, options);
       // If the files were replaced during the read, they may not belong together. They are read again next time.
       const isSettled = (await stampsOf(paths, optional)) === stamps;
       good = { stamps: isSettled ? stamps : "", material };
@@ -131,7 +131,7 @@ async function stampsOf(paths: Paths, optional: string | undefined): Promise<str
   return stamps.join(" ");
 }
 
-async function readAll(paths: Paths, optional: string | undefined): Promise<TlsMaterial> {
+async function readAll(paths: Paths, optional: string | undefined, options: TlsOptions): Promise<TlsMaterial> {
   const read = async (path: string | undefined): Promise<string | undefined> => {
     if (path === undefined) return undefined;
     try {
@@ -144,7 +144,7 @@ async function readAll(paths: Paths, optional: string | undefined): Promise<TlsM
   const [ca, cert, key] = await Promise.all([read(paths.ca), read(paths.cert), read(paths.key)]);
   checkCertificates(ca, paths.ca);
   checkCertificates(cert, paths.cert);
-  checkPair(cert, key, `${paths.cert} and ${paths.key}`);
+  checkPair({ cert, key }, `${paths.cert} and ${paths.key}`, options);
   if (paths.key !== undefined) await warnOfOpenKey(paths.key);
   return { ca, cert, key };
 }
@@ -183,19 +183,23 @@ export function checkTrust(options: TlsOptions, ca: string | undefined): void {
   );
 }
 
-function checkPair(cert: string | undefined, key: string | undefined, names: string): void {
+const WEAK =
+  "are too weak for OpenSSL's security level; use a key of at least 2048 bits and a SHA-256 signature, " +
+  'or lower the level with the TLS option ciphers: "DEFAULT@SECLEVEL=1"';
+
+/** The cipher list also sets OpenSSL's security level, which decides how small a key may be. */
+function checkPair({ cert, key }: TlsMaterial, names: string, { ciphers }: TlsOptions): void {
   if (cert === undefined && key === undefined) return;
   if (cert === undefined || key === undefined)
     throw new TlsError("bad-key", "only one of the TLS options cert and key is set; set both or neither", {
       origin: "local",
     });
   try {
-    createSecureContext({ cert, key });
+    createSecureContext({ cert, key, ...(ciphers === undefined ? {} : { ciphers }) });
   } catch (cause) {
-    throw new TlsError("bad-key", `${names} can't be used together: ${(cause as Error).message}`, {
-      origin: "local",
-      cause,
-    });
+    const { code = "", message } = cause as NodeJS.ErrnoException;
+    const problem = /KEY_TOO_SMALL|MD_TOO_WEAK/.test(code) ? WEAK : `can't be used together: ${message}`;
+    throw new TlsError("bad-key", `${names} ${problem}`, { origin: "local", cause });
   }
 }
 

@@ -375,3 +375,18 @@ describe("files", () => {
     astray.close();
   });
 });
+
+test("a 1024-bit key is called too weak, and connects at a lower security level", async () => {
+  const files = { ca: own.ca, ...own.issue({ name: "weak", rsaBits: 1024 }) };
+  await expect(filesTls(files).load()).rejects.toThrow(/too weak.*2048 bits.*SECLEVEL=1/);
+
+  const ciphers = "DEFAULT@SECLEVEL=1";
+  const serving = await serve(good, { ca: readFileSync(own.ca), requestCert: true, ciphers });
+  try {
+    const { watched } = dialWatched(socketDialer({ tls: filesTls({ ...files, ciphers }) }), serving.endpoint);
+    await watched.closing;
+    expect(serving.names).toHaveLength(1);
+  } finally {
+    serving.close();
+  }
+});
