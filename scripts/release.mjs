@@ -61,7 +61,9 @@ function trustAdvice() {
   const { name } = manifestOf(root);
   const view = (tag) => spawnSync("npm", ["view", `${name}@${tag}`, "dist", "--json"], { encoding: "utf8" });
   const published = ["latest", "next"].map(view).filter(({ status, stdout }) => status === 0 && stdout.trim() !== "");
-  if (published.some(({ stdout }) => JSON.parse(stdout).attestations !== undefined)) return "";
+  // npm 12 wraps the answer in an array, and npm 11 does not.
+  const versions = published.flatMap(({ stdout }) => JSON.parse(stdout));
+  if (versions.some(({ attestations }) => attestations !== undefined)) return "";
   return `The workflow has never published ${name}. If the package is on npm, make the workflow its
 trusted publisher just before you start it, because an unused one expires after 48 hours:
   npm trust github ${name} --repo ${repoName()} \\

@@ -13,10 +13,10 @@ if (process.env.BROKEN) process.exit(1);
 saveSizes(process.argv[2], { install: Number(process.env.BYTES ?? 1) });
 execSync("npm pack --silent . --pack-destination " + process.argv[2]);`;
 
-/** The registry has the package from a manual publication. With PUBLISHED, it has every version from the workflow. */
+/** The registry has the package from a manual publication. With PUBLISHED, it has every version from the workflow. npm 12 prints an array. */
 const NPM = `#!/bin/sh
 case $1 in
-view) case $PUBLISHED:$2 in 1:*) echo '{"attestations":{}}' ;; */ovsdb@latest) echo {} ;; *) exit 1 ;; esac ;;
+view) case $PUBLISHED:$2 in 1:*) echo '[{"attestations":{}}]' ;; */ovsdb@latest) echo {} ;; *) exit 1 ;; esac ;;
 publish) echo "PUBLISH \${2##*/} $3 $4" ;;
 *) PATH=\${PATH#*:} exec npm "$@" ;;
 esac`;
