@@ -111,7 +111,7 @@ export { ownPortOf, portOf } from "./site/client-remote.ts";
 export { siteFiles } from "./site/edge/load.ts";
 export { KEEPER_RIGHTS } from "./site/keeper.ts";
 export { type KubeOvnMasters, waitingMasters } from "./site/masters.ts";
-export { parseSite } from "./site/parse.ts";
+export { parseSite, parseStoredSite } from "./site/parse.ts";
 export { withInterconnect } from "./site/remotes.ts";
 export { kubectlOptions, type PodSpec, runnerOfSsh } from "./site/runner-spec.ts";
 export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";

@@ -1,6 +1,6 @@
 /** The places that hold backups, as the catalogue reads them. A store knows no rules. */
 import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
-import { parseSite, repairStoredCopy, sharesAddress } from "@ovnha/cluster/internal";
+import { parseStoredSite, sharesAddress } from "@ovnha/cluster/internal";
 import { type CatalogueEntry, hasManifest, isContinuous } from "./entry.ts";
 import { byCluster } from "./order.ts";
 
@@ -69,7 +69,7 @@ async function mayHaveRunAt(
 export function addressesIn(siteCopy: string | undefined, database: string): string[] | undefined {
   if (siteCopy === undefined) return undefined;
   try {
-    return addressesOf(parseSite(repairStoredCopy(siteCopy), "site.yaml"), database);
+    return addressesOf(parseStoredSite(siteCopy, "site.yaml"), database);
   } catch {
     return undefined;
   }

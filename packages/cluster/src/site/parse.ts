@@ -7,7 +7,9 @@ import { earlierForm } from "./earlier-forms.ts";
 import { checkShape, type KeyPath, type Mistake } from "./mistakes.ts";
 import { resolveSite } from "./resolve.ts";
 import { siteSchema } from "./schema.ts";
+import { sharedRemotes } from "./shared-remotes.ts";
 import type { Site } from "./site.ts";
+import { isStoredCopy, repairStoredCopy } from "./stored-copy.ts";
 
 const EXAMPLE = 'a minimal site file is "members: [{ name: ovn1, address: 10.0.0.1, ssh: root@10.0.0.1 }]"';
 const LISTED_MAX = 50;
@@ -18,6 +20,19 @@ const LISTED_MAX = 50;
  */
 export function parseSite(source: string, path: string, at: KubernetesPlace = {}): Site {
   const document = readDocument(source);
+  const site = siteIn(document, source, path, at);
+  const shared = isStoredCopy(path) ? [] : sharedRemotes(site);
+  if (shared.length > 0) throw refusal(remarksOf(shared, document), document, path);
+  return site;
+}
+
+/** Parses the copy of a site file that was stored with a backup or a plan, with the mistakes that earlier versions accepted. */
+export function parseStoredSite(text: string, path: string): Site {
+  const source = repairStoredCopy(text);
+  return siteIn(readDocument(source), source, path, {});
+}
+
+function siteIn(document: SiteDocument, source: string, path: string, at: KubernetesPlace): Site {
   const { content: given, remarks } = document;
   if (remarks.length > 0) throw refusal(remarks, document, path);
   if (typeof given !== "object" || given === null || Array.isArray(given)) {

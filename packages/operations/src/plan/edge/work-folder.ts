@@ -4,7 +4,7 @@ import { stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { replaceFile } from "@ovnha/client/util/edge/files";
 import type { Site } from "@ovnha/cluster";
-import { parseSite, repairStoredCopy } from "@ovnha/cluster/internal";
+import { parseStoredSite, repairStoredCopy } from "@ovnha/cluster/internal";
 import { PlanError } from "../error.ts";
 import { DESCRIPTION_FILE, isFirstFormat, translatePlan } from "../first-format.ts";
 import { type Plan, PLAN_VERSION } from "../plan.ts";
@@ -87,7 +87,7 @@ async function readFirstFormat(workFolder: string, stored: unknown): Promise<Pic
         remedy: "copy the site file, or the old cluster description, to that path",
       },
     );
-  const site = { ...parseSite(repairStoredCopy(text), path), path };
+  const site = { ...parseStoredSite(text, path), path };
   const { events } = await readJournal(workFolder);
   const plan = translatePlan(stored, { site, events, sha256: hashOfJson(stored) });
   if (typeof plan !== "string") return { plan, site };
