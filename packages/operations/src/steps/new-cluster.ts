@@ -152,7 +152,9 @@ export function stopAllStep(context: PlanContext, all: readonly Target[], before
   const stopsOthers = context.site.members.some((member) =>
     member.serves.some((key) => !all.some((target) => target.key === key)),
   );
-  const ran = stopsOthers || all.some(({ member, key }) => wasRunning(context, member.name, key));
+  // A rebuild's site has only the databases that it rebuilds.
+  const ran =
+    stopsOthers || all.some(({ member }) => DATABASE_KEYS.some((key) => wasRunning(context, member.name, key)));
   return {
     ...each,
     title: "Stop all members of both databases",
