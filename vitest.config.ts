@@ -11,7 +11,7 @@ const SLOW_TESTS = [
   "packages/cluster/test/{disk/files,observe/own-pause,site/mistakes}.test.ts",
   "packages/dbfile/test/{create,replay}/**/*.test.ts",
   "packages/dbfile/test/{form/forms,history/stream-rows,hostile,quick-check/quick-check,record/edge/record-writer}.test.ts",
-  "packages/operations/test/recovery/{advice,continuous,defects,kube-ovn-obstacles,never-worse,new-master,next-step}.test.ts",
+  "packages/operations/test/recovery/{advice,continuous,defects,empty-database,kube-ovn-obstacles,never-worse,new-master,next-step}.test.ts",
   "packages/operations/test/recovery/{permission,pods,relays,site,undone-restore,unseen-northd,ways-back}.test.ts",
   "packages/operations/test/survey/{continuous-choice,continuous-source,offsite}.test.ts",
   "packages/ovn/test/reconcile/property.test.ts",

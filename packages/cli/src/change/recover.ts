@@ -37,7 +37,7 @@ type Flags = ChangeFlags &
   RiskFlags &
   StageFlags & { readonly keep?: readonly string[]; readonly resume?: boolean; readonly undo?: boolean };
 
-const LOSSES = ["SECOND_CLUSTER", "NEWER_FILE"] as const;
+const LOSSES = ["SECOND_CLUSTER", "NEWER_FILE", "EMPTY_DATABASE", "SOUTHBOUND_ERASED"] as const;
 
 const HELP = `
 Depending on the fault, restarts or replaces members, removes stale server IDs,
@@ -155,9 +155,10 @@ async function run(prepared: PreparedRecovery, flags: Flags, terminal: Terminal)
   if (clusters.length > 0) await storeAnswer(site, { clusters }, terminal);
   const result = await executeShown(plan, terminal, { site, undo, takesBack: true });
   if (result.outcome === "done") await memoryOf(site, terminal).recordPlan(plan);
-  // The backups must know that the new cluster lacks the other side's rows on purpose.
-  const isAnswered = result.outcome === "done" && Object.keys(survey.kept ?? {}).length > 0;
-  if (isAnswered && plan.rebuilt.length > 0) await storeAnswer(site, { databases: plan.rebuilt }, terminal);
+  // The backups must know that the new cluster lacks the earlier rows on purpose.
+  const isAnswered = Object.keys(survey.kept ?? {}).length > 0 || plan.chosen !== undefined;
+  if (result.outcome === "done" && isAnswered && plan.rebuilt.length > 0)
+    await storeAnswer(site, { databases: plan.rebuilt }, terminal);
   const questions = result.outcome === "done" ? await stillOpen(plan, site, flags, terminal) : beforeWait(plan);
   const ended = { ...plan, questions };
   const failed = result.outcome === "stopped" ? plan.steps.find(({ id }) => id === result.step) : undefined;

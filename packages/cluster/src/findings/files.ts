@@ -2,7 +2,7 @@
 import { ovnha } from "../advice/advice.ts";
 import type { DatabaseHistory } from "../history/history.ts";
 import { lineOf } from "../quorum/view.ts";
-import { type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
+import { advice, type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { filesOf, inFile, type MemberFile } from "./files-of.ts";
 import { isCloned } from "./identity.ts";
@@ -194,9 +194,19 @@ function damaged(context: Context, kind: "torn" | "cut" | "damaged"): Subject[] 
     if (damage === undefined || (isTorn === true && isRunning)) return [];
     const isCut = facts.overwritesCommitted ?? damage.includes(LEGACY_OVERWRITE);
     const found = isTorn === true ? "torn" : isCut ? "cut" : "damaged";
-    return found === kind ? [{ ...about, evidence: [inFile(member, `${path}: ${damage}`)] }] : [];
+    const evidence = [inFile(member, `${path}: ${damage}`)];
+    return found === kind ? [{ ...about, evidence, ...(facts.sizeBytes === 0 && EMPTY_FILE) }] : [];
   });
 }
+
+/** Such a file has no data to protect. Without it, however, a start script may bootstrap a second cluster. */
+const EMPTY_FILE: Pick<Subject, "title" | "remedy"> = {
+  title: "a database file is empty",
+  remedy: advice("repair", [
+    "No server can start with this file. A full disk or an interrupted ovsdb-tool can cause this.",
+    { text: "Run {command} to replace it.", command: ovnha("recover") },
+  ]),
+};
 
 /** A file that was inspected while its server ran, or before it did, does not have what the server wrote since. */
 function isUpToDate({ history, nowMs, wallMs }: Context, { member, atMs, isRunning }: MemberFile): boolean {

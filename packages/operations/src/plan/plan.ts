@@ -57,7 +57,7 @@ export interface Plan {
   readonly keptIndexes?: Readonly<Record<string, number>>;
   /** The ids of the given-up clusters that were found to be born from wiped disks, and small. */
   readonly accidental?: readonly string[];
-  /** The databases that go back to a file which the operator has chosen over the other files of its cluster, as in a restore. */
+  /** The databases that get what the operator has chosen, as in a restore: a file instead of the others of its cluster, or no rows. */
   readonly chosen?: readonly string[];
   /** The schema names of the databases that it restores as standalone. */
   readonly standalone?: readonly string[];
@@ -145,6 +145,7 @@ export type PlanCode =
   | "NO_FILE"
   | "SECOND_CLUSTER"
   | "NEWER_FILE"
+  | "EMPTY_DATABASE"
   | "CUT_OFF"
   | "SHARED_PROCESS"
   | "VERSION"

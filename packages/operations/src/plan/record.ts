@@ -43,6 +43,8 @@ interface Source {
   /** Of a member's file: the term of its last entry, and the time of its last transaction in ms since 1970. */
   readonly term?: number | undefined;
   readonly lastWriteMs?: number | undefined;
+  /** The file is a schema, so the cluster began without rows. */
+  readonly isEmpty?: boolean | undefined;
 }
 
 const STAGES = ["prepared", "stopped", "moved", "placed", "done", "undone"] as const;
@@ -100,6 +102,7 @@ const sourceSchema = z.object({
   index: index.optional(),
   term: z.number().optional(),
   lastWriteMs: z.number().optional(),
+  isEmpty: z.boolean().optional(),
 });
 
 export const recordSchema: z.ZodType<PlanRecord> = z.object({
@@ -235,7 +238,13 @@ export function successionOf(
     from: [...new Set([former, own, expect.clusterId, ...others].filter(isId))],
     to,
     index: made?.finished?.index,
-    source: { name: name.slice(-NAME_LENGTH_MAX), clusterId: expect.clusterId, index: expect.index, ...last },
+    source: {
+      name: name.slice(-NAME_LENGTH_MAX),
+      clusterId: expect.clusterId,
+      index: expect.index,
+      ...last,
+      ...(converted.schema && { isEmpty: true }),
+    },
     ...(chosen?.includes(database) === true && { isChosen: true }),
   };
 }

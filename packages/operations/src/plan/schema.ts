@@ -95,6 +95,7 @@ const action = z.discriminatedUnion("kind", [
     }),
     includeUncommitted: z.boolean(),
     keptSettings: serverSettings.optional(),
+    schema: z.strictObject({ at: text, command }).optional(),
   }),
   z.strictObject({
     ...member,

@@ -91,6 +91,8 @@ export type Action = { readonly lane?: string } & (
       readonly includeUncommitted: boolean;
       /** Replaces the Connection and SSL rows of the source that would close these listeners, or change these key files. */
       readonly keptSettings?: ServerSettings;
+      /** Set if `from` is a schema on a member, from which an empty database is made. The command prints it. */
+      readonly schema?: { readonly at: string; readonly command: Command };
     }
   /**
    * Makes a member's file of a new cluster, and compares every value with the standalone file. Without `finished`, the cluster

@@ -58,6 +58,12 @@ export function actionText(action: Action): string {
     case "fetch":
       return `${line(action.at, ["cat", action.from])} > <local file: ${commandText([action.to])}>   # checksum verified`;
     case "convert":
+      if (action.schema !== undefined)
+        return line(
+          HERE,
+          ["ovsdb-tool", "create", action.to, action.from],
+          `built in, with the schema on ${action.schema.at}`,
+        );
       return line(
         HERE,
         ["ovsdb-tool", "cluster-to-standalone", action.to, action.from],

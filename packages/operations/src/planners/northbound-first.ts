@@ -6,6 +6,7 @@ import { type DatabaseKey, databasesOf, northdFolder, type Site } from "@ovnha/c
 import type { PlanFinding } from "../plan/plan.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { type Step, step } from "../plan/step.ts";
+import { serving } from "../steps/context.ts";
 import { stoppedWith } from "../survey/facts.ts";
 
 export interface StageOptions {
@@ -77,6 +78,11 @@ function refusal(text: string): PlanFinding[] {
         "and be ready to resynchronize Northbound from Neutron or Kubernetes right afterwards",
     },
   ];
+}
+
+/** Returns whether a plan can keep a new Northbound from ovn-northd. The only member of a site may be standalone. */
+export function hasTwoStages(site: Site): boolean {
+  return stageRefusals(site).length === 0 && serving(site, "nb").length > 1;
 }
 
 /** Returns why this site cannot keep a restored Northbound from its chassis. */

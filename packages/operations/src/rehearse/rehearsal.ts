@@ -19,7 +19,8 @@ const REPLACE_CLUSTER =
   "If it has a leader, stop the clients that write to Northbound, because writes after the backup are lost. " +
   "Then run `ovnha backup take --into DIRECTORY` and `ovnha restore DIRECTORY --accept still-alive`. " +
   "If the cluster has no leader, copy the members' database files to this machine, " +
-  "find the most recent one with `ovnha file rank FILES`, and run `ovnha restore FILE`";
+  "and save each running server whose file is gone with `ovsdb-client backup`. " +
+  "Find the most recent file with `ovnha file rank FILES`, and run `ovnha restore FILE`";
 
 export interface RehearsalOptions extends Knowledge {
   /** How far the plan has come. Only what is left is rehearsed, and the observation must be a new one. */

@@ -71,7 +71,7 @@ export interface Rebuild {
   readonly losses: readonly string[];
 }
 
-/** A member's current database file, or a saved file: a backup, or a file that an earlier plan has set aside. */
+/** A member's current database file, or a saved file: a backup, a file that an earlier plan has set aside, or a schema. */
 export type Source = Server | SourceFacts;
 
 /** The data that a plan takes out of service. Its steps check again that this data is dispensable. */
@@ -166,6 +166,11 @@ export function isRebuilt(decision: Decision): decision is Rebuilt {
 
 export function isSavedFile(source: Source): source is SourceFacts {
   return "takenMs" in source;
+}
+
+/** Returns whether a database gets a new cluster without rows. */
+export function startsEmpty({ outcome }: Pick<Decision, "outcome">): boolean {
+  return outcome.kind === "rebuild" && isSavedFile(outcome.source) && outcome.source.kind === "schema";
 }
 
 /** Returns whether it is still open with which data the site continues. */

@@ -1,6 +1,7 @@
 /** Steps that make the files of a new cluster in the work folder, while the old servers still run. */
 import { firstIndex } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
+import { memberOf } from "../plan/site.ts";
 import { type Action, type FinishedCluster, type Step, step } from "../plan/step.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import { createsCluster, fileWord, type PlanContext, serving, type Target, workFile } from "./context.ts";
@@ -29,7 +30,36 @@ export function memberFile(context: PlanContext, { member, key }: Target): strin
 
 /** Fetches the source, converts it, and makes a finished file for every member if the plan creates the cluster. */
 export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] {
-  const { source, includeUncommitted } = cluster;
+  const { source } = cluster;
+  const extract = source.kind === "schema" ? [emptyStep(context, source)] : extractSteps(context, cluster);
+  return createsCluster(context, source.database) ? [...extract, createStep(context, cluster)] : extract;
+}
+
+function emptyStep(context: PlanContext, source: SourceFacts): Step {
+  const { database: key, databaseName, at, path, sizeBytes, schemaVersion } = source;
+  // If the survey has not found the schema on the host, it is in the container that has the tools.
+  const prefix = schemaVersion === undefined ? (memberOf(context.site, at)?.databases[key].toolPrefix ?? []) : [];
+  const [program = "cat", ...args] = [...prefix, "cat", "--", path];
+  return step({
+    id: `convert.${key}`,
+    phase: "prepare",
+    title: `Create an empty ${databaseName} from the schema on ${at}`,
+    do: [
+      {
+        kind: "convert",
+        database: key,
+        from: path,
+        to: standaloneFile(context, key),
+        expect: { databaseName, sizeBytes, schemaVersion, sha256: undefined, contentBytes: undefined, rows: undefined },
+        includeUncommitted: false,
+        schema: { at, command: [program, ...args] },
+      },
+    ],
+    acts: false,
+  });
+}
+
+function extractSteps(context: PlanContext, { source, includeUncommitted }: NewCluster): Step[] {
   const {
     database: key,
     databaseName,
@@ -73,8 +103,7 @@ export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] 
     ],
     acts: false,
   });
-  const create = createsCluster(context, key) ? [createStep(context, cluster)] : [];
-  return [...(at === HERE ? [] : [fetch]), convert, ...create];
+  return at === HERE ? [convert] : [fetch, convert];
 }
 
 function createStep(context: PlanContext, cluster: NewCluster): Step {

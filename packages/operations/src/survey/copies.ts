@@ -253,6 +253,8 @@ export function hasRecordedConsent(
     const succession = successions.find(({ database }) => database === key);
     if (succession?.source?.clusterId === id && !isMadeFrom(database, source, id)) return false;
     if (succession !== undefined && hasGoneBack(database, succession)) return false;
+    // The operator has started empty because no data was found, and has not given up a file that turns up later.
+    if (succession?.source?.isEmpty === true && servers.some(({ flaw }) => flaw === undefined)) return false;
     const isReplaced = succession?.from.includes(id) === true;
     if (!accidental.includes(id) && !(isUnfinished && isReplaced)) return false;
     // An acceptance withdraws the verdict of a plan that took the cluster for a wipe bootstrap.

@@ -104,7 +104,8 @@ export interface SourceFacts {
   /** `here`, or the member whose file it is. */
   readonly at: string;
   readonly path: string;
-  readonly kind: "backup" | "standalone file" | "clustered file";
+  /** `schema`: the database starts without rows. */
+  readonly kind: "backup" | "standalone file" | "clustered file" | "schema";
   /**
    * True for a file of the continuous backup. That is a standalone file with every change up to `index` and `takenMs`. Its
    * `sizeBytes` counts the synced part, and a plan also uses the complete records after that part.
@@ -233,6 +234,8 @@ export interface RestoreFacts {
   readonly uuids: readonly string[];
   /** Absolute folder on the operator's machine, for the journal and for the files that are made. */
   readonly workFolder: string;
+  /** The host name of the operator's machine. */
+  readonly machine?: string | undefined;
   /** The databases that were surveyed. */
   readonly databases: readonly DatabaseKey[];
   readonly members: readonly MemberFacts[];

@@ -66,7 +66,8 @@ export function situationsOf(site: Site, observation: Observation, evidence: Evi
   const accepted = [...(evidence.accepted ?? []), ...acceptedClusters(observation)];
   const abandoned = abandonedPlans(evidence, observation);
   const setAside = evidence.setAside?.filter((file) => !isPreparedBy(abandoned, file));
-  const prepared = evidence.setAside?.filter((file) => isPreparedBy(abandoned, file)) ?? [];
+  const prepared =
+    evidence.setAside?.filter((file) => isPreparedBy(abandoned, file) && !isEmpty(abandoned, file)) ?? [];
   const options = expectedBy(site, { ...evidence, accepted, setAside });
   const marked = markRelays(observation, findRelays(site, observation, evidence));
   const databases = DATABASE_KEYS.flatMap((key): SurveyedDatabase[] => {
@@ -82,6 +83,11 @@ export function situationsOf(site: Site, observation: Observation, evidence: Evi
   );
   const isSiteServing = databasesOf(site).every((key) => situations.some((one) => one.key === key && isServing(one)));
   return situations.map((situation) => ({ ...situation, isSiteServing }));
+}
+
+/** An abandoned plan has made this file from a schema, so it is nobody's last copy of any data. */
+function isEmpty(abandoned: readonly PlanRecord[], { cid }: SourceFacts): boolean {
+  return abandoned.some(({ successions }) => successions.some(({ to, source }) => to === cid && source?.isEmpty));
 }
 
 function isServing({ leader, judged }: Situation): boolean {

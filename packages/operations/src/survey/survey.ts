@@ -164,11 +164,13 @@ export type Evidence = JudgeOptions &
     | "accepted"
     | "notices"
   > & {
-    readonly hosts?: (Pick<RestoreFacts, "members" | "records"> & Partial<Pick<RestoreFacts, "sources">>) | undefined;
+    readonly hosts?:
+      | (Pick<RestoreFacts, "members" | "records" | "machine"> & Partial<Pick<RestoreFacts, "sources" | "atMs">>)
+      | undefined;
     /** Members that are meant to join, and so are never taken for stopped relays. */
     readonly joining?: readonly string[] | undefined;
     /** Members, Raft addresses or IP addresses whose servers cannot be reached, and which the operator knows to stay stopped. */
     readonly stopped?: readonly string[] | undefined;
-    /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`. */
+    /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`, `EMPTY_DATABASE`, `SOUTHBOUND_ERASED`. */
     readonly accept?: readonly PlanCode[] | undefined;
   };

@@ -5,6 +5,7 @@ import type { Reply } from "@ovnha/testkit/advice/reply";
 import { ASKS_TO } from "@ovnha/testkit/advice/requests";
 import type { MemberObservation } from "@ovnha/cluster/core";
 import type { Site } from "@ovnha/cluster/internal/core";
+import type { PlanCode } from "../../src/plan/plan.ts";
 import { PATIENCE_MS, type Step } from "../../src/plan/step.ts";
 import { planRecovery, type RecoveryPlan } from "../../src/planners/recover/plan.ts";
 import { Checker } from "../../src/rehearse/checks.ts";
@@ -15,27 +16,33 @@ import { CLUSTER, hostsOf, idOf, NB, observed, siteOf, type State } from "../reh
 
 const SETTLE_MS = 20_000;
 const ELECTION_ROUNDS = 8;
+const CONSENTS = ["SECOND_CLUSTER", "NEWER_FILE", "EMPTY_DATABASE", "SOUTHBOUND_ERASED"] as const;
 /** No client has written to a second bootstrap. */
 const ROWS = { nb: Object.fromEntries([201, 202, 203].map((n) => [idOf(n), 0])) };
 
+const flagOf = (code: PlanCode): string => code.toLowerCase().replace("_", "-");
+
 export class SimulatedSite implements Situation {
   readonly tasks: readonly ManualTask[];
+  /** The oracle still requires every acknowledged write that a usable file had. */
+  readonly confirms: readonly string[] = CONSENTS.map((code) => `--accept ${flagOf(code)}`);
   /** The problems, actions and questions of each plan, to explain a failure. */
   readonly transcript: string[] = [];
-  readonly #site: Site;
   readonly #stage: Stage;
   readonly #checker: Checker;
   /** The acknowledged writes that the faults have left. */
   readonly #owed: readonly number[];
   readonly #unreachable = new Set<string>();
+  #repairedLinks = 0;
+  /** The site file names this cluster, and the operator keeps that up to date. */
+  #clusterId = CLUSTER;
 
   constructor(state: State, seed: number) {
     const { members } = state;
     const seen = observed(state).databases[0]!;
-    this.#site = { ...siteOf(members.length), expected: { clusterIds: { [NB]: CLUSTER } } };
     this.#stage = new Stage({ seen, members, clusterId: CLUSTER, accept: [], givesUp: [] }, drawsOf(seed));
     this.#checker = new Checker(this.#site, [this.#stage], [NB]);
-    this.tasks = members.flatMap((member) => this.#tasksFor(member));
+    this.tasks = [...members.flatMap((member) => this.#tasksFor(member)), ...this.#dataTasks(members)];
     for (const { name, process, isUnreachable } of members) {
       if (isUnreachable) this.#unreachable.add(name);
       // A file that was deleted under a server is gone once that server has stopped.
@@ -46,14 +53,23 @@ export class SimulatedSite implements Situation {
     this.#owed = (acknowledged.get(CLUSTER) ?? []).filter((entry) => stored.has(entry));
   }
 
+  get #site(): Site {
+    return { ...siteOf(this.#stage.members.length), expected: { clusterIds: { [NB]: this.#clusterId } } };
+  }
+
   /** "doctor" only plans. Any other command also runs the plan, unless it is refused. */
-  async run([command]: readonly string[]): Promise<Reply> {
-    const { isDone, blockers, questions, steps, problems, actions } = await this.#plan();
+  async run([command, ...options]: readonly string[]): Promise<Reply> {
+    const accept = CONSENTS.filter((code) => options.includes(flagOf(code)));
+    const { isDone, blockers, questions, steps, problems, actions, rebuilt } = await this.#plan(accept);
     const text = [...new Set([...blockers, ...questions])].map((one) => `${one.text}\n${one.remedy}`).join("\n");
     this.transcript.push(`${command}: ${[...problems, ...actions].join("; ")}\n${text}`);
-    if (isDone || blockers.length > 0) return { isSuccess: isDone, hasActed: false, text };
+    const flags = blockers.flatMap((blocker) => blocker.flags ?? []);
+    const conditional =
+      flags.length === 0 ? undefined : ["recover", ...options.filter((word) => word !== "--yes"), ...flags];
+    if (isDone || blockers.length > 0) return { isSuccess: isDone, hasActed: false, text, conditional };
     if (command === "doctor") return { isSuccess: false, hasActed: false, text: "", command: ["recover"] };
     const stoppedAt = steps.find((step) => !this.#perform(step));
+    if (rebuilt.length > 0) this.#clusterId = this.#stage.created ?? this.#clusterId;
     if (stoppedAt !== undefined) this.transcript.push(`stopped at ${stoppedAt.id}`);
     return { isSuccess: stoppedAt === undefined && text === "", hasActed: stoppedAt !== steps[0], text };
   }
@@ -71,7 +87,17 @@ export class SimulatedSite implements Situation {
     return isComplete && ids.length === machines.length && serving.length === machines.length;
   }
 
-  #plan(): Promise<RecoveryPlan> {
+  describe(): string {
+    const members = this.#stage.world.machines.map((machine) => {
+      const { clusterId, serverId, servers = {}, damage } = machine.file() ?? {};
+      const isReachable = !this.#unreachable.has(machine.member.name);
+      const parts = [machine.active !== undefined, isReachable, machine.host.disk.isFull, damage];
+      return [...parts, clusterId, serverId, Object.keys(servers)].join(" ");
+    });
+    return [...members, this.#repairedLinks].join("; ");
+  }
+
+  #plan(accept: readonly PlanCode[]): Promise<RecoveryPlan> {
     const { known, world } = this.#stage;
     const members = this.#stage
       .observe()
@@ -79,9 +105,9 @@ export class SimulatedSite implements Situation {
         this.#unreachable.has(seen.member) ? known.seen.members[index]! : this.#withRemotes(seen),
       );
     const observation = { startedMs: world.nowMs, endedMs: world.nowMs, databases: [{ database: NB, members }] };
-    const survey = { observation, hosts: hostsOf(this.#site, observation), rows: ROWS };
+    const survey = { observation, hosts: hostsOf(this.#site, observation), rows: ROWS, backups: [] };
     const limits = { budgetMs: Infinity, variationsMax: 2 };
-    return rehearseInSurvey(planRecovery(this.#site, survey), this.#site, survey, limits);
+    return rehearseInSurvey(planRecovery(this.#site, survey, { accept }), this.#site, survey, { ...limits, accept });
   }
 
   /** Unlike a real server, a simulated one does not report the addresses through which it is joining. */
@@ -116,6 +142,45 @@ export class SimulatedSite implements Situation {
     }
   }
 
+  /** The model has no rows and no backups, so these tasks stand for the commands that need them. */
+  #dataTasks(members: State["members"]): ManualTask[] {
+    const restore = { name: "restore a backup", askedBy: ASKS_TO.saveAndRestore, perform: () => this.#restore() };
+    const accept = { name: "accept a cluster", askedBy: ASKS_TO.acceptCluster, perform: () => this.#accept() };
+    const hasOriginal = members.some(({ file }) => file?.clusterId === CLUSTER && file.log && !file.isRefused);
+    const clear = {
+      name: "clear the other members",
+      askedBy: ASKS_TO.moveFileAway,
+      perform: () => this.#clearOthers(),
+    };
+    return [...(members.some(({ afterStop }) => afterStop) ? [restore] : []), ...(hasOriginal ? [] : [accept, clear])];
+  }
+
+  /** Gives every member a new file with the longest log of the site's running servers. */
+  #restore(): void {
+    const { world } = this.#stage;
+    const files = world.machines.flatMap((machine) => (machine.host.server ? (machine.file() ?? []) : []));
+    const [newest] = files
+      .filter(({ clusterId }) => clusterId === this.#clusterId)
+      .sort((a, b) => b.entries.length - a.entries.length);
+    const cluster = world.newCluster(world.machines);
+    for (const machine of world.machines) machine.stop("kill");
+    for (const machine of world.machines) this.#clusterId = machine.create(newest, cluster);
+    for (const machine of world.machines) machine.start();
+  }
+
+  #accept(): void {
+    const ids = this.#stage.world.machines.flatMap((machine) => machine.file()?.clusterId ?? []);
+    this.#clusterId = ids.find((id) => id !== CLUSTER) ?? CLUSTER;
+  }
+
+  #clearOthers(): void {
+    for (const machine of this.#stage.world.machines) {
+      if ([CLUSTER, this.#clusterId].includes(machine.file()?.clusterId ?? CLUSTER)) continue;
+      machine.stop("exit");
+      machine.takeFile();
+    }
+  }
+
   #tasksFor({ name, isUnreachable, isDiskFull, cutFrom }: State["members"][number]): ManualTask[] {
     const { host } = this.#stage.machine(name)!;
     const bringBack = (): boolean => this.#unreachable.delete(name);
@@ -124,6 +189,7 @@ export class SimulatedSite implements Situation {
       host.server?.stepWith({ type: "disk", writable: true });
     };
     const reconnect = (): void => {
+      this.#repairedLinks++;
       for (const { active } of this.#stage.world.machines) active?.world.net.healAll();
     };
     return [

@@ -16,6 +16,8 @@ export type Situation = {
   readonly tasks: readonly ManualTask[];
   /** The options whose conditions are true here, such as "--stopped m3". */
   readonly confirms?: readonly string[] | undefined;
+  /** Describes the servers and their files. A change must never lead to a description that was seen before. */
+  readonly describe?: (() => string) | undefined;
   /** Gives the servers time to react to a change, and returns whether the site is healthy. It must not ask ovnha. */
   readonly becomesHealthy: (remaining: readonly ManualTask[]) => Promise<boolean>;
 };
@@ -60,6 +62,7 @@ class Driver {
   readonly #situation: Situation;
   /** The commands that have changed nothing in the present state. */
   readonly #tried = new Set<string>();
+  readonly #states = new Set<string>();
   #remaining: readonly ManualTask[];
 
   constructor(situation: Situation) {
@@ -86,7 +89,10 @@ class Driver {
     const line = args.join(" ");
     if (this.#tried.has(line)) return this.#fail("loop", `${line} is recommended again, although nothing has changed`);
     if (changes.length === CHANGES_MAX) return this.#fail("too many commands", [...changes, line].join("; "));
+    const state = this.#situation.describe?.();
     const reply = await this.#situation.run([...args, "--yes"]);
+    if (reply.hasActed && this.#isRepeated(state))
+      return this.#fail("loop", `${line} meets an earlier state: ${state}`);
     if (reply.hasActed) {
       changes.push(line);
       if (await this.#isHealthyAfterChange()) return undefined;
@@ -113,6 +119,13 @@ class Driver {
     if (args === undefined) return mayDiagnose ? { args: DOCTOR } : this.#fail("dead end", text);
     this.course.stops.push(...conditionsOf(args).map((option) => `confirm ${option}`));
     return { args, mustAct: true };
+  }
+
+  #isRepeated(state: string | undefined): boolean {
+    if (state === undefined) return false;
+    const isKnown = this.#states.has(state);
+    this.#states.add(state);
+    return isKnown;
   }
 
   #canConfirm(args: readonly string[]): boolean {

@@ -1,6 +1,7 @@
 /** A site in use: ovn-northd runs on the members, and a client writes all the time. */
 import { join } from "node:path";
 import { waitFor } from "@ovnha/testkit";
+import { readReply } from "@ovnha/testkit/advice/reply";
 import { type Loopback, type LoopbackServer, ovnha } from "@ovnha/testkit/loopback";
 import { expect, onTestFinished } from "vitest";
 import { ctl, startNorthd, startOvn } from "../../reports/support.ts";
@@ -22,6 +23,14 @@ export async function expectRun(lab: Loopback, args: string, code: number): Prom
   const ran = await ovnha(lab, args.split(" "));
   expect(ran.code, ran.output).toBe(code);
   return ran.output.replaceAll(/\s+/g, " ");
+}
+
+/** Returns the command that a refused recovery offers. */
+export async function offeredRecovery(lab: Loopback): Promise<string> {
+  const refused = await ovnha(lab, ["recover", "--yes"]);
+  const { hasActed, conditional } = readReply(refused);
+  expect([refused.code, hasActed], refused.output).toEqual([1, false]);
+  return `${conditional?.join(" ")} --yes`;
 }
 
 export async function addSets(server: LoopbackServer, prefix: string, count: number): Promise<void> {

@@ -13,6 +13,7 @@ import { prove, provedFacts } from "../proof/edge/prove.ts";
 import type { Facts } from "../../plan/journal.ts";
 import { convertSource, makeJoining, makeMemberFiles } from "./content.ts";
 import type { Context } from "./context.ts";
+import { createEmptyFile } from "./empty-file.ts";
 import { takeFreshBackup } from "./fresh-backup.ts";
 import { isThere } from "./local.ts";
 import { switchNorthd } from "./northd.ts";
@@ -103,6 +104,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "fetch":
       return fetchFile(action, context);
     case "convert":
+      if (action.schema !== undefined) await createEmptyFile(action, action.schema, context);
       return convertSource(action, context.signal, context.isUploaded?.(action.to));
     case "create-cluster":
       return makeMemberFiles([action], context.signal);

@@ -13,6 +13,7 @@ import {
   NO_REPORT,
   type Outcome,
   startedBy,
+  startsEmpty,
 } from "../../steps/decision.ts";
 import type { Evidence } from "../../survey/survey.ts";
 import { AWAITED, isAwaited, type StageOptions } from "../northbound-first.ts";
@@ -20,7 +21,7 @@ import { AWAITED, isAwaited, type StageOptions } from "../northbound-first.ts";
 /** Returns the decisions for the databases that the plan covers. `only`: the databases that the operator has selected. */
 export function orderDatabases(
   decisions: readonly Decision[],
-  { hosts, resynchronized, northboundFirst }: Evidence & StageOptions,
+  { hosts, resynchronized, northboundFirst, accept = [] }: Evidence & StageOptions,
   only: readonly DatabaseKey[] | undefined,
 ): Decision[] {
   const north = decisions.find(({ key }) => key === "nb");
@@ -28,10 +29,11 @@ export function orderDatabases(
   // The second stage of --northbound-first needs both databases, because it resumes ovn-northd.
   const isSelected = (key: DatabaseKey): boolean => isSecondStage || only?.includes(key) !== false;
   const rebuildsNorth = isSelected("nb") && north?.outcome.kind === "rebuild";
+  const protectsSouth = north !== undefined && startsEmpty(north) && !accept.includes("SOUTHBOUND_ERASED");
   // A confirmation is about the Northbound that the operator has seen, and not about one that this plan creates or starts.
   const needsResync = isSecondStage
     ? resynchronized !== true || rebuildsNorth || north?.works === false
-    : northboundFirst === true && rebuildsNorth;
+    : (northboundFirst === true || protectsSouth) && rebuildsNorth;
 
   function outcomeOf(decision: Decision): Outcome {
     if (decision.key === "nb")

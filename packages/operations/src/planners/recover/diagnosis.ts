@@ -11,6 +11,7 @@ import type { MemberRepair } from "./repair.ts";
 import { leaveRetired } from "./retired.ts";
 
 export interface Diagnosis extends Situation {
+  readonly site: Site;
   /** One entry for each of `servers`. */
   readonly repairs: readonly MemberRepair[];
   /** Why a working cluster seems to have lost rows. Every outcome passes these questions on. */
@@ -32,6 +33,7 @@ export function diagnose(site: Site, situation: Situation): Diagnosis {
     .map((repair) => guardOldRows(situation, lostRows, repair));
   return {
     ...situation,
+    site,
     repairs,
     lostRows,
     hasSecondCluster: !isUnclustered(situation) && repairs.some((repair) => mayCompete(situation, repair)),

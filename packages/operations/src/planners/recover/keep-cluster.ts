@@ -7,7 +7,7 @@ import { isLeaving, isListedAs, isWhole, lastIndexOf, namesOf, newestFirst, type
 import { idsAt, type Situation, voterOf } from "../../survey/situation.ts";
 import { type Diagnosis, refuse } from "./diagnosis.ts";
 import { connectionRemedy, hasFailed, isVoting } from "./member-repair.ts";
-import { askAboutNeededVoter, hasOnlyWrongAddress } from "./needed-voter.ts";
+import { askAboutNeededVoter, hasOnlyWrongAddress, REWRITE_FILES } from "./needed-voter.ts";
 import { releaseConflict } from "./new-voter.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { chooseRejoins, limitRemovals } from "./rejoins.ts";
@@ -111,7 +111,8 @@ function guardIds(situation: Situation, repair: MemberRepair): MemberRepair {
       text: "configure access to a member's database file in the site file, so that ovnha can read the full ID.",
       needs: "site-file",
     },
-    "If no member has a file, take a backup and restore it",
+    "If no member has a file, replace the cluster.",
+    REWRITE_FILES,
   ];
   return ask(
     repair.server,

@@ -1,10 +1,20 @@
 /** What to do about a running server that needs a new file, while the quorum cannot spare it. */
-import { advised, ovnha } from "@ovnha/cluster/internal";
+import { advised, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import { commandText } from "../../plan/text.ts";
 import type { Question } from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { aboutMembers } from "./repair.ts";
+
+/** How to give every member of a working cluster a new file. */
+export const REWRITE_FILES: Sentences = [
+  "Stop the clients that write to Northbound, because writes after the backup are lost.",
+  { text: "Save the data with {command},", command: ovnha("backup take", "--into", "DIRECTORY") },
+  {
+    text: "and then write new database files with {command}",
+    command: ovnha("restore", "DIRECTORY", "--accept", "still-alive"),
+  },
+];
 
 /** Returns whether the server's file is intact, but has a Raft address that its host lacks. */
 export function hasOnlyWrongAddress({ movedTo, flaw }: Server): boolean {
@@ -20,14 +30,7 @@ export function askAboutNeededVoter(situation: Situation, server: Server, hasAbs
     ...advised(
       hasAbsentMembers
         ? "do not stop this server. Take a backup, and bring the other members back first"
-        : [
-            "do not stop this server. Stop the clients that write to Northbound, because writes after the backup are lost.",
-            { text: "Save the data with {command},", command: ovnha("backup take", "--into", "DIRECTORY") },
-            {
-              text: "and then write new database files with {command}",
-              command: ovnha("restore", "DIRECTORY", "--accept", "still-alive"),
-            },
-          ],
+        : ["do not stop this server.", REWRITE_FILES],
     ),
   };
 }

@@ -23,6 +23,7 @@ import {
   isRebuilt,
   isSavedFile,
   startedBy,
+  startsEmpty,
 } from "../../steps/decision.ts";
 import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
@@ -167,7 +168,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   });
 
   const rebuilt = decisions.filter(isRebuilt);
-  const sources = rebuilt.map(({ outcome }) => outcome.source).filter(isSavedFile);
+  const sources = rebuilt.flatMap((one) => (startsEmpty(one) ? [] : one.outcome.source)).filter(isSavedFile);
   const clustered = sources.filter(({ database }) => !standalone.includes(database));
   const contained = containedMembers(context);
   const before = contained.length === 0 ? [] : [`stop the conflicting cluster on ${contained.join(", ")}`];
@@ -272,7 +273,9 @@ export function clusterFields(
       return [database, Math.max(0, ...own.map(({ committed }) => committed))] as const;
     });
   const accidental = decisions.flatMap(bootstrappedIn);
-  const chosen = decisions.filter(isRebuilt).flatMap(({ database, outcome }) => (outcome.isChosen ? database : []));
+  const chosen = decisions
+    .filter(isRebuilt)
+    .flatMap((one) => (one.outcome.isChosen || startsEmpty(one) ? one.database : []));
   return {
     clusterIds: Object.fromEntries(
       decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),

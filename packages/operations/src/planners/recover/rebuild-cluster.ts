@@ -1,22 +1,20 @@
 /** Creates a new cluster from the newest data, if too few usable files are left for a quorum. See ovsdb(7). */
 import { plural } from "@ovnha/client/util/plural";
 import { requireStart } from "./member-repair.ts";
-import type { Advice } from "@ovnha/cluster/core";
 import { HERE } from "@ovnha/cluster/internal/core";
-import { adviceOf, advised, joinSentences, ovnha, recommends } from "@ovnha/cluster/internal";
+import { adviceOf, advised, joinSentences, recommends } from "@ovnha/cluster/internal";
 import { tooFewServers } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
-import { withoutBackup } from "../neutron.ts";
 import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.ts";
 import { isDenied, isToolMissing } from "./contradictions.ts";
 import { type Diagnosis, refuse } from "./diagnosis.ts";
 import { askAboutEmptyBackup } from "./empty-backup.ts";
-import { isGuarded } from "./guarded-start.ts";
+import { emptyLosses, emptySource, hasUnusableFile } from "./empty-database.ts";
+import { askForData, handMadeNames } from "./no-data.ts";
 import { ask, isBlockedBy, type MemberRepair, questionsOf } from "./repair.ts";
 import { unusedFiles } from "./unused-files.ts";
 import { guardNewerFile } from "./newer-file.ts";
-import { backupLocation } from "./replaced-cluster.ts";
 import { chooseSource, type Chosen } from "./source.ts";
 import { askAboutUnknownAddress } from "./stale-ids.ts";
 import { timeText } from "./time-text.ts";
@@ -31,17 +29,24 @@ import { isSavedFile, type Outcome, type Question, type Source } from "../../ste
 export function rebuildCluster(diagnosis: Diagnosis): Outcome {
   const { leaderChecker, discard, lostRows } = diagnosis;
   const chosen = chooseSource(diagnosis);
-  const { source, highestIndex } = chosen;
+  const { source = emptySource(diagnosis), highestIndex } = chosen;
   const groups = groupMembers(diagnosis, chosen);
   const { included, away, foreign } = groups;
   const refuseFor = (reasons: readonly Question[]): Outcome => refuse(diagnosis, [...reasons, ...questionsOf(foreign)]);
 
-  const doubts = askAboutNewerData(diagnosis, source, included);
+  // Without a source, giving up a corrupt file would lead nowhere, so `askForData` covers it together with the other ways forward.
+  const isCovered = (repair: MemberRepair): boolean =>
+    source === undefined && isBlockedBy(repair, "NEWER_FILE") && hasUnusableFile(repair.server);
+  const doubts = askAboutNewerData(
+    diagnosis,
+    source,
+    included.filter((repair) => !isCovered(repair)),
+  );
   // If a listed address leads to an unrelated cluster, the server that really has it may be running elsewhere.
   const hasWrongHost = foreign.some(({ server }) => included.length === 0 || idsAt(diagnosis, server).length > 0);
   if (doubts.length > 0 || hasWrongHost) return refuseFor(doubts);
   if (source === undefined || included.length === 0)
-    return refuseFor([...unusedFiles(diagnosis), noContent(diagnosis)]);
+    return refuseFor([...unusedFiles(diagnosis), askForData(diagnosis)]);
   const backup = asBackup(source);
   const objections = backup ? askAboutEmptyBackup(diagnosis, backup) : [];
   if (objections.length > 0) return refuseFor(objections);
@@ -181,69 +186,6 @@ function askAboutUnread(files: readonly UnreadFile[]): PlanFinding {
   };
 }
 
-const NAME_BACKUPS: Advice = {
-  text: 'set "backups" in the site file to your backup directory, or run {command}',
-  command: ovnha("restore", "FILE"),
-  needs: "site-file",
-};
-
-const REACH_BACKUPS: Advice = {
-  text: "a backup may well exist. Make the backups readable from this machine and try again, or copy one here and run {command}",
-  command: ovnha("restore", "FILE"),
-};
-
-function noContent(situation: Situation): PlanFinding {
-  const { options, key } = situation;
-  const other = options.backups?.find(({ database }) => database === key);
-  const handMade = handMadeNames(situation, 0);
-  const remedies = [
-    other?.problems[0] !== undefined
-      ? [
-          `${other.path} is corrupt (${other.problems[0]}).`,
-          { text: "Look for an intact backup ({command})", command: ovnha("backup verify") },
-        ]
-      : other && [
-          "the newest backup has a different cluster ID, which can happen after a rebuild.",
-          { text: "If the backup is from this site, run {command}", command: ovnha("restore", other.path) },
-        ],
-    handMade && [
-      `ovnha cannot tell the age or origin of files without a backup manifest (${handMade}).`,
-      { text: "To use such a file, run {command}", command: ovnha("restore", "FILE") },
-    ],
-  ].filter((remedy) => remedy !== undefined);
-  const isRunning = situation.servers.some(({ state }) => state === "answers");
-  const servers = isRunning ? "running" : isGuarded(situation) ? "guarded" : "stopped";
-  const { backupFailure } = options;
-  const sources = backupFailure === undefined ? remedies : [REACH_BACKUPS, ...remedies];
-  const backups =
-    backupFailure === undefined
-      ? "no backup of this cluster was found"
-      : `the backups could not be read (${backupFailure})`;
-  return {
-    code: "NO_FILE",
-    text: `no member has a usable database file, and ${backups}`,
-    ...advised(
-      joinSentences(
-        ...(sources.length > 0 ? sources : [NAME_BACKUPS]),
-        backupLocation(situation),
-        withoutBackup(key, servers),
-      ),
-    ),
-  };
-}
-
-const HAND_MADE_SHOWN_MAX = 5;
-
-/** Names the backups without a manifest that were modified after `sinceMs`. */
-function handMadeNames({ options, key }: Situation, sinceMs: number): string | undefined {
-  const files = (options.handMade ?? []).filter(
-    ({ database, modifiedMs }) => database === key && modifiedMs >= sinceMs,
-  );
-  if (files.length === 0) return undefined;
-  const names = files.slice(0, HAND_MADE_SHOWN_MAX).map(({ path }) => path);
-  return names.join(", ") + (files.length > names.length ? ` and ${files.length - names.length} more` : "");
-}
-
 function newerHandMade(situation: Situation, source: Source): string[] {
   const names = isSavedFile(source) ? handMadeNames(situation, source.takenMs) : undefined;
   if (names === undefined) return [];
@@ -271,7 +213,9 @@ function requireAccess(situation: Situation, repair: MemberRepair): MemberRepair
   return ask(server, problem, "NO_FILE", "check the member's host, and that this machine can run commands on it");
 }
 
-function lossesOf({ key, options }: Situation, source: Source, away: readonly { readonly name: string }[]): string[] {
+function lossesOf(situation: Situation, source: Source, away: readonly { readonly name: string }[]): string[] {
+  const { key, options } = situation;
+  if (isSavedFile(source) && source.kind === "schema") return emptyLosses(situation);
   if (isSavedFile(source) && source.isContinuous === true) return [continuousLoss(source, options)];
   if (isSavedFile(source) && source.kind === "backup") {
     const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
@@ -293,7 +237,8 @@ function lossesOf({ key, options }: Situation, source: Source, away: readonly { 
 /** No server can read past damage, so the end of such a log is not known. */
 function behindDamage(members: readonly Server[]): string[] {
   const damaged = members.filter(
-    ({ file, state }) => state !== "answers" && file?.damage !== undefined && file.isTorn !== true,
+    ({ file, state }) =>
+      state !== "answers" && file?.damage !== undefined && file.isTorn !== true && file.sizeBytes !== 0,
   );
   return damaged.length === 0
     ? []

@@ -87,6 +87,7 @@ function findingsOf(
 function outageOf({ key, servers, clusterId, options }: Situation): string {
   if (servers.some(({ state }) => state === "unknown")) return "no leader found";
   if (clusterId !== undefined && clustersOf(servers).has(clusterId)) return "no quorum";
+  if (clusterId === undefined && servers.some(({ isJoining }) => isJoining)) return "no cluster to join";
   const isAside = options.setAside?.some(({ database, cid }) => database === key && cid === clusterId) === true;
   return isAside ? "database files were moved away" : "data lost";
 }

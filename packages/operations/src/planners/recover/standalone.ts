@@ -1,7 +1,7 @@
 /** Applies the rule of `storage-model.ts` to the databases that a recovery restores. */
 import type { DatabaseKey, Site } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { type Decision, isRebuilt, isSavedFile } from "../../steps/decision.ts";
+import { type Decision, isRebuilt, isSavedFile, startsEmpty } from "../../steps/decision.ts";
 import {
   hasStandbys,
   type ModelEvidence,
@@ -19,9 +19,11 @@ export function rebuiltAsStandalone(site: Site, decisions: readonly Decision[]):
 
 /** Returns a blocker for each rebuild that would turn an active server and its standbys into a cluster. */
 export function standbyBlockers(site: Site, decisions: readonly Decision[]): PlanFinding[] {
+  // A schema does not show what the database was, but the other database does.
+  const hasPair = decisions.some((decision) => evidenceOf(decision).present.includes("standalone"));
   return decisions
     .filter(isRebuilt)
-    .filter((decision) => hasStandbys(site, decision.key, evidenceOf(decision), false))
+    .filter((decision) => hasStandbys(site, decision.key, evidenceOf(decision), startsEmpty(decision) && hasPair))
     .map(({ key }) => standbysRefusal(key));
 }
 

@@ -91,6 +91,7 @@ function actionsOf({ outcome, works, servers }: Decision): string[] {
   if (outcome.kind === "rebuild") {
     const { source } = outcome;
     if (!isSavedFile(source)) return [`rebuild the cluster from the database file on ${source.name}`];
+    if (source.kind === "schema") return ["create an empty database, and keep any old files"];
     if (source.isContinuous === true) return [`restore the continuous backup ${baseName(source.path)}`];
     if (source.kind === "backup") return [`restore ${baseName(source.path)}`];
     return [

@@ -16,6 +16,7 @@ const RECEIVE =
   'umask 077; cat >"$1"; [ -s "$1" ] && [ "$(cksum <"$1")" = "$2" ] || { rm "$1"; echo "the copy differs"; exit 1; }';
 const CONVERT =
   'if ovsdb-tool db-is-clustered "$1"; then ovsdb-tool cluster-to-standalone "$2" "$1"; else cp "$1" "$2"; fi; ovsdb-tool compact "$2"';
+const CREATE = 'ovsdb-tool create "$1" "$2" && ovsdb-tool compact "$1"';
 /** ovsdb-tool makes only a cluster of one member at index 1. A compacted file has the schema in line 2, and the rows in line 4. */
 const FINISH = [
   `set -e; { printf %s "$3"; sed -n "2s/$/,/p;4p" "$1" | tr -d "\\n"; echo "]}"; } >"$2.1"; echo "$4" >"$2.2"`,
@@ -32,7 +33,8 @@ const inPod = (path: string): string => `/tmp/${baseName(path)}`;
 
 /** The usual titles name files of this machine, and comparisons that only ovnha makes. */
 function titleOf({ title, do: [first] }: Step): string {
-  if (first?.kind === "convert") return `Extract the ${DATABASE_NAMES[first.database]} data into ${inPod(first.to)}`;
+  if (first?.kind === "convert" && first.schema === undefined)
+    return `Extract the ${DATABASE_NAMES[first.database]} data into ${inPod(first.to)}`;
   if (first?.kind === "create-cluster")
     return `Create a new ${DATABASE_NAMES[first.database]} database file for each member`;
   return title;
@@ -96,6 +98,7 @@ export class WithKubectl {
         return [...(at === maker ? [] : [this.#send(maker, from, at, from)]), this.#on(at, install)];
       }
       case "convert": {
+        if (action.schema !== undefined) return [this.#on(maker, script(CREATE, inPod(action.to), action.from))];
         const from = inPod(action.from);
         const isFetched = action.expect.sha256 === undefined;
         const convert = this.#on(maker, script(CONVERT, from, inPod(action.to)));

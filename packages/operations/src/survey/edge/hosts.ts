@@ -1,6 +1,7 @@
 /** The part of a survey that is about the hosts: folders, tools, ovn-northd, and what earlier plans have left. Asks all members at the same time, and changes nothing. */
 import { podStartObstacle, readStartObstacle } from "./start-obstacle.ts";
 import { randomBytes, randomUUID } from "node:crypto";
+import { hostname } from "node:os";
 import { dirname, resolve } from "node:path";
 import { type Host, IDENTITY_PATH } from "@ovnha/backup/internal";
 import { BackupError } from "@ovnha/backup";
@@ -85,7 +86,7 @@ export async function surveyHosts(
   const { freeBytes, disk } = await diskOf(places.host(HERE), workFolder);
   const uuids = Array.from({ length: uuidsFor(site) }, () => randomUUID());
   const found = { members, sources: compared, references, records, northd, workFreeBytes: freeBytes, workDisk: disk };
-  return { id, atMs: Date.now(), uuids, workFolder, databases, ...found };
+  return { id, atMs: Date.now(), uuids, workFolder, machine: hostname(), databases, ...found };
 }
 
 /** Of the nearest folder that exists. */
