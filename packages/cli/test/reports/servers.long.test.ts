@@ -1,5 +1,5 @@
 /** Public reports of servers that do not start, do not listen, or drop their clients. The quorum stands in all of them. */
-import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
 import type { LoopbackServer } from "@ovnha/testkit/loopback";
@@ -25,16 +25,15 @@ describe.skipIf(realOvs() === "skip")("reports about servers", { timeout: 240_00
     const { said } = await doctor(lab);
     expect(said).toMatch(/default-probe.*--remote.*Local_Config/);
 
-    const local = join(first.host.home, "state", "local.db");
-    await runCommand("ovsdb-tool", ["create", local, "/usr/share/openvswitch/local-config.ovsschema"]);
-    const target = `ptcp:7642:${first.host.ip}`;
-    const rows = [
-      { op: "insert", table: "Connection", "uuid-name": "own", row: { target, inactivity_probe: 180_000 } },
-      { op: "insert", table: "Config", row: { connections: ["named-uuid", "own"] } },
-    ];
-    await runCommand("ovsdb-tool", ["transact", local, JSON.stringify(["Local_Config", ...rows])]);
-    await control(first, "ovsdb-server/add-db", local);
-    await control(first, "ovsdb-server/add-remote", "db:Local_Config,Config,connections");
+    const manual = readFileSync(join(import.meta.dirname, "../../../../docs/operate/troubleshooting.md"), "utf8");
+    const [, commands = "", serverArguments = ""] =
+      /```sh\n(file=\S+local_config.*?)```.*?```text\n(.*?)\n```/s.exec(manual) ?? [];
+    const forMember = (text: string): string =>
+      text.replace("/var/lib/ovn", first.host.home).replace("6642:10.0.0.1", `7642:${first.host.ip}`);
+    await runCommand("sh", ["-ec", forMember(commands)]);
+    appendFileSync(join(first.host.home, "sb.conf"), `options='${forMember(serverArguments)}'\n`);
+    await first.service("restart");
+    await first.join();
     await busyClient(first);
     // The client of the unchanged member stops later, so its drop shows that the other one would have been dropped by now.
     await busyClient(second);

@@ -95,7 +95,7 @@ export const defaultProbe: FindingDefinition<"default-probe"> = {
     "A busy ovn-controller or ovn-northd can take more than 5 s to answer the probe, and must then reconnect. A longer inactivity_probe applies only if its Connection row has exactly the listener's target, and the server reads that table.",
   remedy: {
     kind: "repair",
-    text: "Raise the listener's inactivity_probe, typically to 60000 (60 s). A listener from a --remote option uses only a Connection row with exactly the same target. Create that row in a Local_Config database on each member, and add the option --remote=db:Local_Config,Config,connections.",
+    text: "Raise the listener's inactivity_probe, typically to 60000 (60 s). A listener from a --remote option uses only a Connection row with exactly the same target. Create that row in a Local_Config database file on each member. Then add both that file and --remote=db:Local_Config,Config,connections to the server's command line, and restart one member at a time. docs/operate/troubleshooting.md has the commands.",
   },
   sources: ["log"],
   sightings: 1,

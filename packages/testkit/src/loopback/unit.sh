@@ -7,7 +7,8 @@ home=$2
 file=$home/state/ovn$3_db.db
 run=$home/run/ovn$3_db
 log=$home/log/ovsdb-server-$3.log
-# Sets name, schema, listen, address and first, and with TLS the options in tls. It may set programs, the PATH of another release.
+# Sets name, schema, listen, address and first, and with TLS the options in tls. It may set further options,
+# and programs, the PATH of another release.
 . "$home/$3.conf"
 PATH=${programs:+$programs:}$(cat "$home/../path")
 
@@ -40,7 +41,7 @@ start() {
   else ovsdb-tool join-cluster "$file" "$name" "$address" "$first"
   fi
   # shellcheck disable=SC2086
-  ovsdb-server "$file" --remote="punix:$run.sock" --remote="$listen" ${tls-} \
+  ovsdb-server "$file" --remote="punix:$run.sock" --remote="$listen" ${tls-} ${options-} \
     --unixctl="$run.ctl" --pidfile="$run.pid" -vconsole:off --log-file="$log" --detach -vsyslog:off -vfile:info \
     </dev/null >/dev/null 2>>"$log" && return 0
   echo "the server of $file did not start; see $log" >&2
