@@ -32,13 +32,19 @@ PATH="$tools/prometheus/usr/bin:$PATH"
 templates=usr/share/prometheus/alertmanager
 [ -e "/$templates" ] || as_root install -D -m 644 -t "/$templates" "$tools/prometheus/$templates"/*.tmpl
 
+# unpack_release SUITE: unpacks Open vSwitch and OVN of that Debian suite to $tools/ovs-SUITE, unless they are there.
+unpack_release() {
+  local folder="$tools/ovs-$1"
+  [ ! -e "$folder/complete" ] || [ ! -x "$folder/usr/bin/ovn-trace" ] || return 0
+  echo "Unpacking Open vSwitch and OVN of Debian $1 to $folder …"
+  rm -rf "$folder"
+  { as_root apt-get update -qq && packages/testkit/unpack-debian.sh "$1" "$folder" && touch "$folder/complete"; } >/dev/null ||
+    give_up "The packages of Debian $1 could not be unpacked."
+}
+
+unpack_release trixie
+# shellcheck disable=SC2034 # The scripts that source this file use it.
 release="$tools/ovs-trixie"
-if [ ! -e "$release/complete" ] || [ ! -x "$release/usr/bin/ovn-trace" ]; then
-  echo "Unpacking Open vSwitch and OVN of Debian 13 to $release …"
-  rm -rf "$release"
-  { as_root apt-get update -qq && packages/testkit/unpack-debian.sh trixie "$release" && touch "$release/complete"; } >/dev/null ||
-    give_up "The packages of Debian 13 could not be unpacked."
-fi
 
 if [ ! -e "$(packages/testkit/fetch-kubernetes.sh --where)/complete" ]; then
   echo "Fetching Kubernetes to $tools …"

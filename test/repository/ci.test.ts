@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { essentialJobs, type Job, remainingJobs, TOP } from "../../packages/testkit/src/ci/jobs.ts";
+import { essentialJobs, type Job, newestReleaseJobs, remainingJobs, TOP } from "../../packages/testkit/src/ci/jobs.ts";
 import { runJobs } from "../../packages/testkit/src/ci/run-jobs.ts";
 import { mayUseOvs } from "../../packages/testkit/src/ci/uses-ovs.ts";
 import { TRIALS as KUBERNETES_TRIALS } from "../../packages/testkit/src/kubernetes/trials.ts";
@@ -35,6 +35,14 @@ function directoryWith(files: Record<string, string>) {
 test("every long test has a job, and each job has its own report", () => {
   expect(new Set(all.map(({ file }) => file))).toEqual(new Set(tracked("*.long.test.ts", ":!test/compat")));
   expect(new Set(all.map(({ name }) => name)).size).toBe(all.length);
+});
+
+test("every quicker test in a directory for real servers also runs with the newest release", () => {
+  const jobs = newestReleaseJobs("/newest");
+  const files = tracked("packages/*/real/*.test.ts", ":!*.long.*");
+  expect(files).not.toEqual([]);
+  expect(files.filter((path) => !jobs.some(({ file }) => path.startsWith(file)))).toEqual([]);
+  expect(new Set([...all, ...jobs].map(({ name }) => name)).size).toBe(all.length + jobs.length);
 });
 
 test.each([

@@ -12,7 +12,10 @@ export const TOP: string = join(import.meta.dirname, "../../../..");
 export type Job = {
   /** Also the name of its report files. */
   readonly name: string;
+  /** A long test, or a directory of other tests. */
   readonly file: string;
+  /** A directory with an Open vSwitch and OVN that take the place of the installed ones. */
+  readonly release?: string;
   readonly environment: Readonly<Record<string, string>>;
   /** Decides what may run beside the job. */
   readonly needs: "local servers" | "host lab" | "whole machine";
@@ -29,6 +32,7 @@ const ESSENTIAL_FILES = [
   "packages/cli/test/change/real/restore-at.long.test.ts",
   "packages/cli/test/convert/convert.long.test.ts",
   "packages/cli/test/undelete/refusals.long.test.ts",
+  "packages/cli/test/change/real/recover-empty.long.test.ts",
   "packages/cli/test/change/real/recover-undo.long.test.ts",
   "packages/cli/test/change/real/restore-undo.long.test.ts",
   "packages/operations/test/real/restore/failed-load.long.test.ts",
@@ -39,6 +43,11 @@ const ESSENTIAL_FILES = [
 ];
 /** These are essential too. They use the installed Open vSwitch and a newer release side by side. */
 const TWO_RELEASES = ["packages/cli/test/change/join.long.test.ts", "test/examples/controller.long.test.ts"];
+
+const NEWEST_REPAIRS = [
+  "packages/cli/test/change/real/recover-empty.long.test.ts",
+  "packages/cli/test/change/real/recover-undo.long.test.ts",
+];
 
 /** A test file that runs the cases which an environment variable names. */
 type Suite = {
@@ -104,9 +113,30 @@ export function remainingJobs(): Job[] {
   return [...files.map(jobOfFile), ...SUITES.flatMap((suite) => jobsOfSuite(suite, remainingCases(suite)))];
 }
 
+/** Returns jobs that repeat the tests in the `real` directories, and the repairs of `NEWEST_REPAIRS`, with the newest release. */
+export function newestReleaseJobs(release: string): Job[] {
+  const listing = execFileSync("git", ["ls-files", "packages/*/real/*.test.ts", ":!*.long.*"], {
+    cwd: TOP,
+    encoding: "utf8",
+  });
+  const directories = [...new Set(listing.match(/^.*?\/real\//gm))];
+  const ofDirectories = directories.map(
+    (file): Job => ({ name: nameOf(file), file, environment: {}, needs: "local servers" }),
+  );
+  return [...ofDirectories, ...NEWEST_REPAIRS.map(jobOfFile)].map((job) => ({
+    ...job,
+    name: `newest-${job.name}`,
+    release,
+  }));
+}
+
+function nameOf(file: string): string {
+  const words = file.split("/").filter((word) => !["packages", "test", ""].includes(word));
+  return basename(words.join("-"), ".long.test.ts");
+}
+
 function jobOfFile(file: string): Job {
-  const words = file.split("/").filter((word) => word !== "packages" && word !== "test");
-  return { name: basename(words.join("-"), ".long.test.ts"), file, environment: {}, needs: needsOf(file) };
+  return { name: nameOf(file), file, environment: {}, needs: needsOf(file) };
 }
 
 function needsOf(file: string): Job["needs"] {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { newerFolder } from "../lab/machine.ts";
 import { exit, readArguments, readPart } from "../lab/script.ts";
-import { essentialJobs, type Job, remainingJobs, TOP } from "./jobs.ts";
+import { essentialJobs, type Job, newestReleaseJobs, remainingJobs, TOP } from "./jobs.ts";
 import { runJobs } from "./run-jobs.ts";
 
 const USAGE = `Usage: .ci/long [OPTIONS] [TEXT...]
@@ -21,7 +21,8 @@ Runs the long tests, lab trials and fault combinations that .ci/run leaves out.
 const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
 const { values, positionals } = readArguments({ shard: text, reports: text, essential: flag, list: flag }, USAGE);
 const release = newerFolder() ?? exit(64, "Start this program with .ci/long, and without OVNHA_LAB_OVS.");
-const all = values.essential ? essentialJobs(release) : remainingJobs();
+const newest = (): string => process.env["OVNHA_NEWEST_OVS"] ?? exit(64, "Start this program with .ci/long.");
+const all = values.essential ? essentialJobs(release) : [...remainingJobs(), ...newestReleaseJobs(newest())];
 for (const word of positionals)
   if (!all.some(({ name }) => name.includes(word)))
     exit(64, `No job has "${word}" in its name; --list shows the names.`);

@@ -50,7 +50,9 @@ async function runJob(job: Job, { cwd, reports, limitSeconds, signal, onResult }
     `--outputFile.json=${report}.json`,
     ...(job.needs === "host lab" ? ["--maxConcurrency=1"] : []),
   ];
-  const command = [process.execPath, "scripts/test.mjs", "--long", ...vitestOptions, job.file];
+  const wrapper = job.release === undefined ? [] : [".ci/with-release", job.release];
+  const tier = job.file.endsWith("/") ? "--all" : "--long";
+  const command = [...wrapper, process.execPath, "scripts/test.mjs", tier, ...vitestOptions, job.file];
   const log = openSync(`${report}.log`, "w");
   // timeout(1) creates a process group, which includes vitest's workers.
   const limits = [`--kill-after=${CLEANUP_SECONDS}`, String(limitSeconds)];
