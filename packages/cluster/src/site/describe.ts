@@ -151,7 +151,7 @@ function memberOf(draft: Draft, drafts: readonly Draft[], found: FoundSite, path
     isFirst ? found.servers[key] !== undefined : found.servers[key] === "silent" || addresses[key] !== undefined,
   );
   const absent = Object.fromEntries(DATABASE_KEYS.filter((key) => !serves.includes(key)).map((key) => [key, false]));
-  const servers = Object.fromEntries(serves.map((key) => [key, endpoints(draft, found, key)]));
+  const servers = Object.fromEntries(serves.map((key) => [key, endpoints(draft, drafts, found, key)]));
   if (host !== undefined) {
     const short: MemberFile = { ...base, address: host, ...paths, ...absent };
     const [resolved] = resolveSite({ ...file, members: [short] }, "", found.profile).members;
@@ -166,10 +166,13 @@ function memberOf(draft: Draft, drafts: readonly Draft[], found: FoundSite, path
   return { ...base, ...Object.fromEntries(explicit), ...absent };
 }
 
-function endpoints({ addresses, isFirst }: Draft, found: FoundSite, key: DatabaseKey): ServerFile {
+/** The other members probably use the client port that was found, but only one server on each host can. */
+function endpoints(draft: Draft, drafts: readonly Draft[], found: FoundSite, key: DatabaseKey): ServerFile {
+  const { addresses, isFirst } = draft;
   const address = addresses[key];
   const host = address === undefined ? undefined : hostOf(address);
-  const client = serverOf(found, key)?.client;
+  const isFirstOnHost = drafts.find((other) => hostOf(other.addresses[key] ?? "") === host) === draft;
+  const client = isFirstOnHost ? serverOf(found, key)?.client : undefined;
   const bracketed = host?.includes(":") === true ? `[${host}]` : host;
   return {
     ...(client === undefined || host === undefined ? {} : { remote: `${client.scheme}:${bracketed}:${client.port}` }),

@@ -3,6 +3,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { describeSite, type FoundServer, type FoundSite } from "../../src/site/describe.ts";
 import { formatSite } from "../../src/site/format.ts";
+import { hostOf } from "../../src/address.ts";
 import { parseSite } from "../../src/site/parse.ts";
 import { DATABASE_KEYS } from "../../src/site/profile.ts";
 import { findProfile, PROFILES } from "../../src/site/profiles.ts";
@@ -80,9 +81,11 @@ expected: { members: 3 }
         ] as const) {
           const serving = site.members.filter(({ serves }) => serves.includes(key));
           expect(serving.map(({ addresses }) => addresses[key]).sort()).toEqual([...(one?.raft ?? [])].sort());
-          for (const { remotes } of serving) {
+          const hosts = serving.map(({ addresses }) => hostOf(addresses[key] ?? ""));
+          for (const [index, { remotes }] of serving.entries()) {
             const { scheme, port: at } = one?.client ?? {};
-            if (at === undefined) expect(remotes).not.toHaveProperty(key);
+            // Two servers on one host cannot have the same client port.
+            if (at === undefined || hosts.indexOf(hosts[index]) < index) expect(remotes).not.toHaveProperty(key);
             else expect(remotes[key]).toMatch(new RegExp(`^${scheme}:.*:${at}$`));
           }
         }

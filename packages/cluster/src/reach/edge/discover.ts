@@ -95,9 +95,15 @@ export async function discoverSite(start: SiteStart = {}, options: DiscoverOptio
     missing.push(
       `Add any other members, or run "ovnha init" against another member. ${found.first.name} lists only itself in its cluster, which can happen after a disk wipe`,
     );
+  if (Object.values(found.servers).some((one) => one !== "silent" && sharesHosts(one?.members ?? [])))
+    missing.push('Add "remote" and the paths to each member that shares its host with an earlier one');
   if (file.tls !== undefined)
     missing.push('Add your client certificate files under "tls", because the servers use TLS');
   return written(file, `The OVN databases of ${found.first.name} and the other members of its cluster.`, missing);
+}
+
+function sharesHosts(addresses: readonly string[]): boolean {
+  return new Set(addresses.map(hostOf)).size < addresses.length;
 }
 
 function written(file: Parameters<typeof formatSite>[0], title: string, missing: readonly string[]): DiscoveredSite {

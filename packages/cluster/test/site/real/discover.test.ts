@@ -77,7 +77,10 @@ describe("finding the members of real clusters", () => {
   it("finds all members from the control socket of one", async () => {
     const control = join(both.nb.member(1).dir, "ctl");
     const { text, missing } = await discoverSite({ control });
-    expect(missing).toEqual([expect.stringMatching(/platform was not recognized/)]);
+    expect(missing).toEqual([
+      expect.stringMatching(/platform was not recognized/),
+      expect.stringMatching(/shares its host/),
+    ]);
     const site = parseSite(text, "site.yaml");
     const addresses = site.members.map(({ addresses: { nb } }) => nb);
     expect(addresses).toHaveLength(3);
