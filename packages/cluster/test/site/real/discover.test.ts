@@ -131,7 +131,10 @@ esac
     const { text, missing } = await discoverSite({ pod: { pod: "central-a", kubectl }, control });
     const site = parseSite(text, "site.yaml");
     expect(site.profile.name).toBe("kube-ovn");
-    expect(missing).toEqual([expect.stringMatching(/^Add "ssh" to each member/)]);
+    expect(missing).toEqual([
+      expect.stringMatching(/^Add "ssh" to each member/),
+      expect.stringMatching(/shares its host/),
+    ]);
     expect(site.members[0]).toMatchObject({ name: "master-1", tools: { kind: "pod", node: "master-1", kubectl } });
 
     const [spec] = site.members.map(({ tools }) => tools);
