@@ -58,6 +58,27 @@ test("a member whose pod an election needs is renewed by the next run", async ()
   expect(plan.questions).toHaveLength(2);
 });
 
+test("a pod with a corrupt file gives the other database its vote only after the rejoin", async () => {
+  const { plan, starts } = await planned(off(NB).with("wiped", 2), off(SB).with("damaged", 3));
+  expect(starts).toEqual(["pod.m1", "pod.m2", "start.m3"]);
+  expect(plan.steps.filter(({ id }) => id.startsWith("elect.")).map(({ id }) => id)).toEqual(["elect.sb"]);
+  expect(plan.questions.map(({ remedy }) => remedy)).toContain("run the recovery again when this one has finished");
+});
+
+test.each([
+  ["each lacks the vote of the other's corrupt pod", off(NB).with("damaged", 2), off(SB).with("damaged", 3)],
+  ["one has two corrupt files", off(NB), off(SB).with("damaged", 2, 3)],
+  ["one has two torn files", off(NB).with("torn", 2, 3), off(SB)],
+])("both databases are rebuilt if %s", async (_, nb, sb) => {
+  expect((await planned(nb, sb)).plan.rebuilt).toEqual([NB, SB]);
+});
+
+test("a pod with a corrupt file is not started before the rebuild that replaces that file", async () => {
+  const north = new State(3, NB).set(2, { process: "stopped" });
+  const { plan, starts } = await planned(north, new State(3, SB).with("wiped", 1).with("damaged", 2));
+  expect([plan.rebuilt, starts]).toEqual([[SB], ["start"]]);
+});
+
 test("a rebuild leaves no file to the start script, and does not wait for the pod of a lost node", async () => {
   const lost = (database: string): State => off(database).with("unreachable", 1).with("wiped", 2);
   const { text } = await planned(lost(NB), lost(SB), ["m1"]);

@@ -2,7 +2,7 @@
 import type { Observation } from "@ovnha/cluster/core";
 import { type DatabaseKey, majorityOf, type Site } from "@ovnha/cluster/internal/core";
 import { withObservedMembers } from "@ovnha/cluster/internal";
-import { type Decision, isSavedFile, type Outcome } from "../../steps/decision.ts";
+import { type Decision, isRebuilt, isSavedFile, type Outcome } from "../../steps/decision.ts";
 import type { Copy } from "../../survey/copies.ts";
 import { memberTimers, restoredTimerMs } from "../../survey/election-timer.ts";
 import { unverifiedServers } from "../../survey/northbounds.ts";
@@ -11,6 +11,7 @@ import type { Evidence } from "../../survey/survey.ts";
 import type { StageOptions } from "../northbound-first.ts";
 import { withAnswers } from "./answers.ts";
 import { orderDatabases, unlessPodsRejected, unlessSelfManaged } from "./between-databases.ts";
+import { fitDamagedPods, isStuckOnDamagedPods } from "./damaged-pods.ts";
 import { copiesOf } from "./left-behind.ts";
 import { lostByStandalone } from "./lost-content.ts";
 import { diagnose, type Diagnosis, isUnclustered, isUnidentified, refuse } from "./diagnosis.ts";
@@ -41,7 +42,7 @@ export function decide(
   const separate = withAnswers(diagnoses, decideEach(site, diagnoses, observation.endedMs));
   // 4. Apply the rules between the databases.
   const ordered = orderDatabases(separate, evidence, only);
-  return unlessSelfManaged(site, unlessPodsRejected(site, fitPods(site, ordered)));
+  return unlessSelfManaged(site, unlessPodsRejected(site, fitPods(site, fitDamagedPods(site, ordered))));
 }
 
 /** Returns the outcome for one database on its own. The first condition that holds decides. */
@@ -98,13 +99,26 @@ function isUnsafeToStart({ leader, listed, leaderChecker }: Diagnosis): boolean 
   return leader === undefined && listed.length < (leaderChecker?.serversMin ?? 0);
 }
 
+/** Returns each database's own outcome, or a rebuild where the pods that both databases share prevent its repair. */
+function chooseOutcomes(site: Site, diagnoses: readonly Diagnosis[]): { diagnosis: Diagnosis; outcome: Outcome }[] {
+  const own = diagnoses.map((diagnosis) => ({
+    diagnosis,
+    decision: decisionOf(site, diagnosis, chooseOutcome(diagnosis)),
+  }));
+  const decisions = own.map(({ decision }) => decision);
+  const stuck = decisions.filter((decision) => isStuckOnDamagedPods(site, decisions, decision));
+  const rebuildsPods = site.platform !== undefined && (stuck.length > 0 || decisions.some(isRebuilt));
+  return own.map(({ diagnosis, decision }) => {
+    const needsRebuild = stuck.includes(decision) || (rebuildsPods && followsRebuild(diagnosis, decision.outcome));
+    return { diagnosis, outcome: needsRebuild ? rebuildCluster(diagnosis) : decision.outcome };
+  });
+}
+
 function decideEach(site: Site, diagnoses: readonly Diagnosis[], nowMs: number): Decision[] {
-  const chosen = diagnoses.map((diagnosis) => ({ diagnosis, outcome: chooseOutcome(diagnosis) }));
-  const rebuildsPods = site.platform !== undefined && chosen.some(({ outcome }) => outcome.kind === "rebuild");
+  const chosen = chooseOutcomes(site, diagnoses);
   // Northbound comes first, and a wipe that it shows also explains a refilled Southbound.
   let northbound: readonly Copy[] = [];
-  const checked = chosen.map(({ diagnosis, outcome: own }) => {
-    const outcome = rebuildsPods && followsRebuild(diagnosis, own) ? rebuildCluster(diagnosis) : own;
+  const checked = chosen.map(({ diagnosis, outcome }) => {
     const copies = copiesOf(diagnosis, outcome, nowMs, diagnosis.key === "sb" ? northbound : undefined);
     northbound = copies.leftBehind;
     return { diagnosis, outcome, copies, unpermitted: unpermittedCopies(copies) };

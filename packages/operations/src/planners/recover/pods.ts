@@ -39,7 +39,7 @@ export function fitPods(site: Site, decisions: readonly Decision[]): Decision[] 
 }
 
 /** Returns those of the servers that must start early, because the other voters lack a majority or the newest log. */
-function neededForElection(decision: Decision, servers: readonly Server[]): Server[] {
+export function neededForElection(decision: Decision, servers: readonly Server[]): Server[] {
   const { startFirst, startLater } = changesOf(decision);
   const early = startFirst.filter((server) => servers.includes(server));
   const others = votersOf(decision).filter((server) => !startLater.includes(server) && !early.includes(server));
