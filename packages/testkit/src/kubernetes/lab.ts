@@ -1,10 +1,20 @@
 /** A real Kubernetes of three nodes with an imitation of Kube-OVN, and two operators' machines. */
-import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join, resolve } from "node:path";
 import { clusterFiles, FIRST_INDEX, recordOf } from "../lab/content.ts";
 import { enter, type Hub, succeeded } from "../lab/hub.ts";
 import { SITE } from "../lab/lab.ts";
-import { textOf } from "../processes.ts";
+import { runCommand, textOf } from "../processes.ts";
 import { DATABASES, KEYS, type Key } from "../lab/server.ts";
 import type { S3Server } from "../s3.ts";
 import { startBucket } from "../lab/bucket.ts";
@@ -60,7 +70,8 @@ export class KubernetesLab implements AsyncDisposable {
     this.#options = options;
     this.settings = settingsOf(options.variants ?? []);
     this.hostFolder = this.settings.hostFolder;
-    this.nodes = [1, 2, 3].map((number) => new Machine(hub, "node", `master${number}`, number));
+    const numbers = this.settings.isSingle ? [3] : [1, 2, 3];
+    this.nodes = numbers.map((number) => new Machine(hub, "node", `master${number}`, number));
     this.operator = new Operator(hub, "operator", 1, (text) => this.note(text));
     this.colleague = new Operator(hub, "colleague", 2, (text) => this.note(text));
     this.api = new Api(`${hub.folder}/api.sock`);
@@ -233,7 +244,7 @@ export class KubernetesLab implements AsyncDisposable {
     await this.pods.reset("app", PODS);
     await this.installKubeOvn();
     await this.until("all nodes and pods to be Ready", async () => (await this.notReady()).length === 0);
-    await addHandmadeRows(this.server("master1", "nb"));
+    await addHandmadeRows(this.server("master3", "nb"));
     for (const server of this.servers("sb")) await this.pods.untilOn(server);
     await this.moreWrites();
     this.note("Kube-OVN is ready");
@@ -310,27 +321,34 @@ export class KubernetesLab implements AsyncDisposable {
     if (container === undefined || folder === undefined)
       throw new Error("the manifests' ovn-central has no folder of the host at /etc/ovn; the lab needs one");
     this.hostFolder = folder;
-    const first = this.node("master1");
+    const node = this.node("master3");
     const ctr = ["ctr", "--namespace=k8s.io", "images"];
-    await first.run("mkdir", "/run/image");
-    await first.run(...ctr, "mount", container.image, "/run/image");
+    await node.run("mkdir", "/run/image");
+    await node.run(...ctr, "mount", container.image, "/run/image");
     const scheme = container.env?.some(({ name, value }) => name === "ENABLE_SSL" && value === "true") ? "ssl" : "tcp";
     for (const key of KEYS) {
-      const schemaText = readFileSync(first.livePath(`/run/image/usr/share/ovn/ovn-${key}.ovsschema`), "utf8");
+      const schemaText = readFileSync(node.livePath(`/run/image/usr/share/ovn/ovn-${key}.ovsschema`), "utf8");
       const raftAddresses = this.nodes.map((node) => `${scheme}:${this.raftHost(node)}:${DATABASES[key].raftPort}`);
       const cluster = { key, schemaText, raftAddresses, timerMs: ELECTION_TIMER_MS, site: SITE, switches: SWITCHES };
       // The start script takes a file without a log entry for damaged.
       const texts = clusterFiles(cluster).map((header) => header + recordOf({ term: 1, index: FIRST_INDEX + 1 }));
       for (const [index, node] of this.nodes.entries()) {
         mkdirSync(node.path(folder), { recursive: true });
-        writeFileSync(node.path(`${folder}/ovn${key}_db.db`), texts[index] ?? "", { mode: 0o600 });
+        const file = node.path(`${folder}/ovn${key}_db.db`);
+        writeFileSync(file, texts[index] ?? "", { mode: 0o600 });
+        if (this.settings.isSingle) await makeStandalone(file);
       }
     }
-    await first.run(...ctr, "unmount", "/run/image");
+    await node.run(...ctr, "unmount", "/run/image");
     if (this.settings.hasOperator)
       for (const node of this.nodes)
         copyFileSync(`${this.folder}/image/01-kube-ovn.conflist`, node.path(`${CNI_FOLDER}/10-primary.conflist`));
   }
+}
+
+async function makeStandalone(file: string): Promise<void> {
+  await runCommand("ovsdb-tool", ["cluster-to-standalone", `${file}.new`, file]);
+  renameSync(`${file}.new`, file);
 }
 
 function empty(folder: string): void {

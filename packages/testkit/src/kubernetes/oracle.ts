@@ -142,21 +142,13 @@ export class Oracle {
               acknowledged,
               ports.map((row) => String(row["name"])),
             );
-      const configured = (await configurationOf(server)).map((address) => address.replace(/^\w+:|:\d+$/g, ""));
-      const isMeant = (address: string, index: number): boolean =>
-        this.#lab.nodes.some((node) => this.#lab.raftHost(node) === address) && configured.indexOf(address) === index;
-      const on = this.#lab.servers(server.key).map(({ node }) => this.#lab.raftHost(node));
       const erasure = server.key === "sb" ? erasureOf(this.#bindings, await bindingsOn(server)) : [];
       return [
         ...about(server.title, erasure),
         ...about(`${server.title} lacks rows`, without(this.#rows[server.key], await stableRowsOn(server))),
         ...about(`${server.title} lacks acknowledged writes`, lost),
         ...about(`${server.title} lacks the ports of pods`, await this.#lab.pods.missingOn(server)),
-        ...about(`${server.title} lacks members`, without(on, configured)),
-        ...about(
-          `${server.title} has members too many`,
-          configured.filter((each, index) => !isMeant(each, index)),
-        ),
+        ...(await this.#members(server)),
       ];
     };
     const complaints: string[] = [];
@@ -168,6 +160,22 @@ export class Oracle {
       if (new Set(ids.flat()).size > 1) complaints.push(`the servers of ${key} are in different clusters`);
     }
     return complaints;
+  }
+
+  async #members(server: PodServer): Promise<string[]> {
+    if (this.#lab.settings.isSingle)
+      return (await server.row())?.model === "standalone" ? [] : [`${server.title} is not standalone`];
+    const configured = (await configurationOf(server)).map((address) => address.replace(/^\w+:|:\d+$/g, ""));
+    const isMeant = (address: string, index: number): boolean =>
+      this.#lab.nodes.some((node) => this.#lab.raftHost(node) === address) && configured.indexOf(address) === index;
+    const on = this.#lab.servers(server.key).map(({ node }) => this.#lab.raftHost(node));
+    return [
+      ...about(`${server.title} lacks members`, without(on, configured)),
+      ...about(
+        `${server.title} has members too many`,
+        configured.filter((each, index) => !isMeant(each, index)),
+      ),
+    ];
   }
 
   /** Changes Northbound, and returns the number that an agent reports when it has the change. */

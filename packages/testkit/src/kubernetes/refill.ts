@@ -33,6 +33,10 @@ export const REFILL: Readonly<Record<string, Trial>> = {
     ),
     variants: ["split"],
   },
+  "refill-single": {
+    ...trialOf("the only master is wiped", (lab, oracle) => mustHeal(lab, oracle, wipeAtOnce)),
+    variants: ["single"],
+  },
   "refill-twice": trialOf("all masters are wiped twice in a day", async (lab, oracle) => {
     await mustHeal(lab, oracle, wipeAtOnce);
     await mustHeal(lab, oracle, wipeAtOnce);

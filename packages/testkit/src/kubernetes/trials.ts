@@ -12,6 +12,7 @@ import { ALL_WIPED } from "./all-wiped.ts";
 import { CHART } from "./chart.ts";
 import { foundingStory, powerCut, reinstall } from "./damage.ts";
 import { DEPLOYED } from "./deployed.ts";
+import { EMPTY_FILES } from "./empty-files.ts";
 import { HELD, mustShow } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
@@ -92,6 +93,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   "one-master": ONE_MASTER,
+  "empty-files": EMPTY_FILES,
   "first-wiped": { about: "master1 comes back with an empty folder", damage: (lab) => reinstall(lab, "master1") },
   "last-wiped": { about: "master3 comes back with an empty folder", damage: (lab) => reinstall(lab, "master3") },
   replace: {
@@ -230,9 +232,10 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   "bare-metal": BARE_METAL,
   "all-wiped": ALL_WIPED,
   ...Object.fromEntries(
-    // The leader checker of v1.15.10 deletes a newly bootstrapped cluster of two, so that variant has its own trials.
+    // The leader checker of v1.15.10 deletes a newly bootstrapped cluster of two, and a single master has no survivor. Those
+    // variants have their own trials.
     (Object.keys(VARIANTS) as Variant[])
-      .filter((name) => name !== "v1.15.10")
+      .filter((name) => name !== "v1.15.10" && name !== "single")
       .map((name): [string, Trial] => [
         name,
         {

@@ -16,6 +16,8 @@ export type Settings = {
   readonly deletesFiles: boolean;
   /** Each database, ovn-northd and the leader checker have a container of their own, as after v1.17. */
   readonly isSplit: boolean;
+  /** master3 is the only node, and its databases are standalone. */
+  readonly isSingle: boolean;
 };
 
 const USUAL: Settings = {
@@ -28,11 +30,12 @@ const USUAL: Settings = {
   isHosted: false,
   deletesFiles: false,
   isSplit: false,
+  isSingle: false,
 };
 
 export const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
-export type Variant = "tls" | "control-plane" | "folder" | "operator" | "hosted" | "split" | "v1.15.10";
+export type Variant = "tls" | "control-plane" | "folder" | "operator" | "hosted" | "split" | "single" | "v1.15.10";
 
 export const VARIANTS: Readonly<Record<Variant, { readonly about: string; readonly settings: Partial<Settings> }>> = {
   tls: { about: "TLS between all programs, with the secret kube-ovn-tls", settings: { hasTls: true } },
@@ -56,6 +59,7 @@ export const VARIANTS: Readonly<Record<Variant, { readonly about: string; readon
     about: "a container for each database, for ovn-northd and for the leader checker, as after v1.17",
     settings: { isSplit: true },
   },
+  single: { about: "one master, whose databases are standalone", settings: { isSingle: true } },
   "v1.15.10": {
     about: "a leader checker that deletes the database file of a leader with fewer servers than NODE_IPS",
     settings: { deletesFiles: true },
