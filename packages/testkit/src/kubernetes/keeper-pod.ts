@@ -77,12 +77,18 @@ export class KeeperPod {
   /** Waits for the end of the next round, at which the keeper saves its decision. Returns the time of that decision. */
   async nextRound(): Promise<number> {
     const sinceMs = Date.now();
-    const state = this.#path("/var/lib/ovnha/ovnha");
     const findDecision = (): number | undefined =>
-      readdirSync(state)
-        .map((site) => Number(/"atMs": ?(\d+)/.exec(textOf(`${state}/${site}/keeper.json`))?.[1]))
+      this.#saved("keeper.json")
+        .map((text) => Number(/"atMs": ?(\d+)/.exec(text)?.[1]))
         .find((atMs) => atMs > sinceMs);
     return waitFor(findDecision, { what: `a round of the keeper on ${this.#node.name}`, deadlineMs: ROUND_LIMIT_MS });
+  }
+
+  /** Waits until the keeper has saved where the guard finds the data. Until then, no verdict of that guard proves a wipe. */
+  async knowsGuard(): Promise<void> {
+    await this.#lab.until("the keeper to see a verdict of the guard", () =>
+      this.#saved("keeper-recollection.json").some((text) => text.includes('"directory":')),
+    );
   }
 
   async signal(name: "STOP" | "CONT"): Promise<void> {
@@ -92,6 +98,12 @@ export class KeeperPod {
   /** Sends SIGSTOP to the pod's continuous backup. Its container stays Ready. */
   async freezeBackup(): Promise<void> {
     await this.#node.run("sh", "-c", `kill -STOP ${pidOf(this.#node, /ovnha\.mjs\0backup\0take\0--follow/)}`);
+  }
+
+  /** Returns the text of a state file, for each site that has a directory. */
+  #saved(file: string): string[] {
+    const state = this.#path("/var/lib/ovnha/keeper/ovnha");
+    return readdirSync(state).map((site) => textOf(`${state}/${site}/${file}`));
   }
 
   #pid(): number {

@@ -142,7 +142,7 @@ function workload(settings: Settings, each: Workload): Manifest {
 }
 
 function workloads(settings: Settings, { list, count }: Masters): Workload[] {
-  const { hostFolder, cniPriority, joinNetwork, hasOperator } = settings;
+  const { hostFolder, cniPriority, joinNetwork, hasOperator, isSingle } = settings;
   const files = onHost("host-config-ovn", "/etc/ovn", hostFolder);
   const cni = onHost("cni-conf", CNI_FOLDER, CNI_FOLDER);
   const secondary = hasOperator ? ["--non-primary-cni-mode=true"] : [];
@@ -187,7 +187,7 @@ function workloads(settings: Settings, { list, count }: Masters): Workload[] {
       name: "kube-ovn-controller",
       account: "ovn",
       // The chart starts one for each master. Another number shows whether a plan restores what it found.
-      deployment: { replicas: 2, rollingUpdate: { maxSurge: "0%", maxUnavailable: "100%" } },
+      deployment: { replicas: isSingle ? 1 : 2, rollingUpdate: { maxSurge: "0%", maxUnavailable: "100%" } },
       owned: [LOG],
       mounts: [TLS],
       env: { OVN_DB_IPS: list },

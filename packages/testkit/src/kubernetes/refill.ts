@@ -90,6 +90,7 @@ async function wipeInTurn(lab: KubernetesLab): Promise<PowerCut> {
 /** Throws unless the keeper brings back the site's rows, and the pods that were created during the outage get their ports. */
 async function mustHeal(lab: KubernetesLab, oracle: Oracle, wipe: Wipe): Promise<void> {
   const keeper = new KeeperPod(lab, NODE);
+  await keeper.knowsGuard();
   const ports = lab.acknowledged();
   const cut = await wipe(lab);
   const wipedMs = Date.now();
