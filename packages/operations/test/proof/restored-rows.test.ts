@@ -1,7 +1,7 @@
 /** The rules that judge a new cluster: whether it has its rows, why not, and whether clients have written to it. */
 import type { FileFacts, Observation } from "@ovnha/cluster/core";
 import { describe, expect, it } from "vitest";
-import { hasFailedAtStart, loadErrorIn } from "../../src/execute/edge/server-log.ts";
+import { exitErrorIn, hasFailedAtStart, loadErrorIn } from "../../src/execute/edge/server-log.ts";
 import { findNewWrites } from "../../src/execute/new-writes.ts";
 import { findRowLoss } from "../../src/execute/proof/restored-rows.ts";
 import { step } from "../../src/plan/step.ts";
@@ -81,4 +81,13 @@ describe("an undo of a new cluster", () => {
   it("could lose a write if a start script has created the cluster", () => {
     expect(findNewWrites({ steps: [] }, withSecond(unused))).toBeDefined();
   });
+});
+
+it("quotes the warning with which Open vSwitch 4.0 gives up a file, but not that of an earlier start", () => {
+  const opened = "2027-01-09T23:01:49.973Z|00001|vlog|INFO|opened log file /log";
+  const warning =
+    "2027-01-09T23:01:49.985Z|00003|ovsdb_server|WARN|failed to open database '/nb.db': I/O error: /nb.db: failed to lock lockfile (Resource temporarily unavailable)";
+  const last = "2027-01-09T23:01:49.985Z|00004|ovsdb_server|WARN|failed to configure databases";
+  expect(exitErrorIn([opened, warning, last].join("\n"))).toEqual({ text: warning });
+  expect(exitErrorIn([opened, warning, last, opened].join("\n"))).toBeUndefined();
 });

@@ -1,11 +1,5 @@
 /** A server that dies after it was added counts for the majority, and gives no vote. So it is stopped, and its id is removed. */
-import {
-  crashLoopOf,
-  DATABASE_NAMES,
-  type DatabaseKey,
-  lastErrorOf,
-  type SiteMember,
-} from "@ovnha/cluster/internal/core";
+import { crashLoopOf, DATABASE_NAMES, type DatabaseKey, type SiteMember } from "@ovnha/cluster/internal/core";
 import { PlanError } from "../../plan/error.ts";
 import { serverRef } from "../../plan/server.ts";
 import { alsoDown, memberOf, serviceActions } from "../../plan/site.ts";
@@ -16,7 +10,7 @@ import { configuredServers } from "../../survey/edge/servers.ts";
 import { verify } from "./checks.ts";
 import { RETURN_MS } from "./failed-start.ts";
 import type { Run } from "./run.ts";
-import { quoteError, readServerLog } from "./server-log.ts";
+import { exitErrorIn, quoteError, readServerLog } from "./server-log.ts";
 import { withTitle } from "../step-errors.ts";
 
 /** How long the removal of an id may take, and when the request is repeated, in ms. */
@@ -155,7 +149,7 @@ export class JoinWatch {
 
   async #quote(joiner: Joiner): Promise<string[]> {
     const log = await readServerLog(joiner, this.#run.context);
-    const error = lastErrorOf(log) ?? crashLoopOf(log, Date.now())?.error;
+    const error = exitErrorIn(log) ?? crashLoopOf(log, Date.now())?.error;
     return error === undefined ? [] : [quoteError(joiner, error)];
   }
 

@@ -1,12 +1,12 @@
 /** Reports the servers that fail to start, and ends a wait that cannot succeed without them. */
-import { DATABASE_NAMES, lastErrorOf, majorityOf, type Site } from "@ovnha/cluster/internal/core";
+import { DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/internal/core";
 import { serverRef } from "../../plan/server.ts";
 import { memberOf } from "../../plan/site.ts";
 import type { Action, Check, ServerRef, Step } from "../../plan/step.ts";
 import type { Target } from "../../steps/context.ts";
 import { verify } from "./checks.ts";
 import type { Context } from "./context.ts";
-import { LOG_OPENED, quoteError, readServerLog } from "./server-log.ts";
+import { exitErrorIn, LOG_OPENED, quoteError, readServerLog } from "./server-log.ts";
 
 /** How long a supervisor may take to restart a server that has exited, in ms. */
 export const RETURN_MS = 20_000;
@@ -111,7 +111,7 @@ export class StartWatch {
     const ageMs = 1_000 * Number(date.stdout) - Date.parse(openedAt);
     const isRecent = ageMs <= performance.now() - server.startMs;
     if (!isRecent) return undefined;
-    const error = lastErrorOf(log);
+    const error = exitErrorIn(log);
     return error === undefined ? NOTHING_LOGGED : quoteError(server, error);
   }
 

@@ -1,5 +1,5 @@
 /** Reads the end of a database server's log, to explain why the server has exited or has no rows. */
-import { DATABASE_NAMES, type LastError } from "@ovnha/cluster/internal/core";
+import { DATABASE_NAMES, type LastError, lastErrorOf } from "@ovnha/cluster/internal/core";
 import type { Target } from "../../steps/context.ts";
 import type { Context } from "./context.ts";
 
@@ -10,6 +10,7 @@ export const LOG_OPENED: RegExp = /^([\d:.T-]{19,30}Z)\|00001\|vlog\|INFO\|opene
 /** Open vSwitch 3.1 logs rows that break a constraint only at the level INFO. */
 const LOAD_ERROR =
   /^[^|]{0,40}\|\d{1,15}\|ovsdb_server\|(?:ERR\||INFO\|(?:referential integrity|constraint) violation)/;
+const OPEN_ERROR = /^[^|]{0,40}\|\d{1,15}\|ovsdb_server\|WARN\|failed to open database .{1,2000}$/;
 /** How much of each end of a long error is quoted. */
 const QUOTED_CHARACTERS = 100;
 /** Only an error that contains the rows is this long. */
@@ -22,6 +23,16 @@ export async function readServerLog({ member, key }: Target, context: Context): 
   return (await host.run(tail).catch(() => undefined))?.stdout ?? "";
 }
 
+/** Returns why the last server in a log has exited. Open vSwitch 4.0 logs a file that it cannot open only as a warning. */
+export function exitErrorIn(log: string): Pick<LastError, "text"> | undefined {
+  const text = lastRun(log).find((line) => OPEN_ERROR.test(line));
+  return text === undefined ? lastErrorOf(log) : { text };
+}
+
+function lastRun(log: string): string[] {
+  return log.slice([...log.matchAll(LOG_OPENED)].at(-1)?.index ?? 0).split("\n");
+}
+
 export function quoteError({ member, key }: Target, { text }: Pick<LastError, "text">): string {
   return `the ${DATABASE_NAMES[key]} log on ${member.name} says "${text}"`;
 }
@@ -31,8 +42,7 @@ export function quoteError({ member, key }: Target, { text }: Pick<LastError, "t
  * reason, so the middle is left out, and the part of the log that was read may begin inside that line.
  */
 export function loadErrorIn(log: string): string | undefined {
-  const openedAt = [...log.matchAll(LOG_OPENED)].at(-1)?.index ?? 0;
-  const [first = "", ...others] = log.slice(openedAt).split("\n");
+  const [first = "", ...others] = lastRun(log);
   const line = [first, ...others].find((one) => LOAD_ERROR.test(one));
   if (line === undefined) return first.length < ROWS_CHARACTERS_MIN ? undefined : `…${first.slice(-QUOTED_CHARACTERS)}`;
   return line.length <= 2 * QUOTED_CHARACTERS

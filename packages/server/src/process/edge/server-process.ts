@@ -38,6 +38,11 @@ export class LaunchError extends Error {
 const START_MS = 60_000;
 const COMMAND_MS = 15_000;
 
+/** Open vSwitch 4.0 prints only that its configuration has failed, and logs the reason. */
+function exitReason(log: string, output: string): string | undefined {
+  return /failed to open database.*/.exec(log)?.[0] ?? output.trim().split("\n").at(-1);
+}
+
 /** One `ovsdb-server` process, which can be paused, killed and started again. It ends with this process. */
 export class ServerProcess {
   /** The path of the Unix socket for clients. */
@@ -84,7 +89,7 @@ export class ServerProcess {
     this.#child = child;
     this.#isPaused = false;
     try {
-      await this.#untilAnswer(child, output, signal);
+      await this.#untilAnswer(child, () => exitReason(log(), output()), signal);
       const taken = /^.*listen failed.*already in use.*$/m.exec(log())?.[0];
       if (taken !== undefined) throw new LaunchError("PORT_TAKEN", dir, taken, "choose another port");
     } catch (error) {
@@ -93,7 +98,11 @@ export class ServerProcess {
     }
   }
 
-  async #untilAnswer(child: ChildProcess, output: () => string, signal: AbortSignal | undefined): Promise<void> {
+  async #untilAnswer(
+    child: ChildProcess,
+    reason: () => string | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
     const { dir } = this.#options;
     const seeLog = `see ${join(dir, "log")}`;
     for (const endMs = performance.now() + START_MS; performance.now() < endMs; await delay(5)) {
@@ -102,8 +111,7 @@ export class ServerProcess {
       if (child.pid === undefined || child.exitCode === 127)
         throw new LaunchError("EXITED", dir, "it is not installed", "run: apt-get install openvswitch-switch");
       const end = child.exitCode ?? child.signalCode;
-      if (end !== null)
-        throw new LaunchError("EXITED", dir, output().trim().split("\n").at(-1) || `it exited with ${end}`, seeLog);
+      if (end !== null) throw new LaunchError("EXITED", dir, reason() || `it exited with ${end}`, seeLog);
       if (await call(socketDialer(), { kind: "unix", path: this.socket }, "list_dbs", [], 1_000).catch(() => false))
         return;
     }
