@@ -15,7 +15,7 @@ const CHANGE_LISTENER = "Change the --remote option or the Connection row that d
 const FIXES = {
   raftPort: `That is the Raft port, which does not serve clients. ${USE_CLIENT_PORT}`,
   malformed: `${MALFORMED_LISTENER} ${CHANGE_LISTENER}`,
-  none: "There is no network listener. Do not open an empty database to its clients, because chassis behind a relay accept it and delete their flows. If it has your data, add a --remote option or a Connection row that starts with ptcp: or pssl:.",
+  none: "There is no network listener. Do not open an empty database to its clients, because chassis behind a relay accept it and delete their flows. If it has your data, or you are about to refill it, add a --remote option or a Connection row that starts with ptcp: or pssl:.",
   port: "Correct the port of the listener or of the client address.",
   family: `A listener on 0.0.0.0, which is the default, accepts only IPv4. For IPv6, bind it to [::], as in ptcp:PORT:[::]. ${CHANGE_LISTENER}`,
   host: `Bind the listener to the IP address that clients use. ${CHANGE_LISTENER}`,

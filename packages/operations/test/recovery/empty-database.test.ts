@@ -118,6 +118,14 @@ describe("after such a plan", () => {
     expect(flagsOf(plan(survey))).toBe("--accept empty-database");
   });
 
+  test("any machine finishes it once it has moved the old files, and keeps ovn-northd paused", () => {
+    const northd = { m1: "paused", m2: "paused", m3: "paused" } as const;
+    const hosts = { northd, records: [record("moved", { successions, awaitsResync: true, isPaused: true })] };
+    const planned = plan(surveyOf(wiped, { ...KNOWN, hosts, setAside: aside("ready", { cid: NEXT }).slice(0, 1) }));
+    expect([planned.rebuilt, planned.blockers, planned.questions[0]?.flags]).toEqual([[NB], [], ["--resynchronized"]]);
+    expect(acts(planned)).not.toContain("resume");
+  });
+
   test("a disk that turns up with the old data is not discarded without a question", () => {
     const hosts = { records: [record("done", { successions, awaitsResync: true })] };
     const rows = { nb: { [CLUSTER]: 900, [NEXT]: 0 } };
