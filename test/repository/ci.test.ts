@@ -39,7 +39,7 @@ test("every long test has a job, and each job has its own report", () => {
 
 test("every quicker test in a directory for real servers also runs with the newest release", () => {
   const jobs = newestReleaseJobs("/newest");
-  const files = tracked("packages/*/real/*.test.ts", ":!*.long.*").filter((path) => path !== "");
+  const files = tracked("*/real/*.test.ts").filter((path) => !path.includes(".long."));
   expect(files).not.toEqual([]);
   expect(files.filter((path) => !jobs.some(({ file }) => path.startsWith(file)))).toEqual([]);
   expect(new Set([...all, ...jobs].map(({ name }) => name)).size).toBe(all.length + jobs.length);

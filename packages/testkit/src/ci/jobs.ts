@@ -115,11 +115,9 @@ export function remainingJobs(): Job[] {
 
 /** Returns jobs that repeat the tests in the `real` directories, and the repairs of `NEWEST_REPAIRS`, with the newest release. */
 export function newestReleaseJobs(release: string): Job[] {
-  const listing = execFileSync("git", ["ls-files", "packages/*/real/*.test.ts", ":!*.long.*"], {
-    cwd: TOP,
-    encoding: "utf8",
-  });
-  const directories = [...new Set(listing.match(/^.*?\/real\//gm))];
+  const listing = execFileSync("git", ["ls-files", "*/real/*.test.ts"], { cwd: TOP, encoding: "utf8" });
+  const files = listing.split("\n").filter((file) => !file.endsWith(".long.test.ts"));
+  const directories = [...new Set(files.flatMap((file) => /^.*?\/real\//.exec(file)?.[0] ?? []))];
   const ofDirectories = directories.map(
     (file): Job => ({ name: nameOf(file), file, environment: {}, needs: "local servers" }),
   );
