@@ -1,4 +1,6 @@
 // What each program of the manual and the READMEs must print. examples.mjs runs them in this order, on the same servers.
+const GROUPS = Array.from({ length: 12 }, (_, number) => `group${number}`);
+
 export const EXPECTED = {
   "ovnha-2": { prints: /^leader 7 3$/m },
   "library-cluster-3": { prints: /^warning \[.*\w/s },
@@ -69,7 +71,12 @@ export const EXPECTED = {
     prints: /lr-del edge.*'Logical_Router'.*\[\] \[\]$/ms,
     servers: true,
   },
-  "library-plans-5": { prints: /^protection: (unprotected|unknown)\nkeeper /m, servers: true },
+  "library-plans-5": {
+    nbctl: [GROUPS.map((name) => `pg-add ${name}`).join(" -- "), GROUPS.map((name) => `pg-del ${name}`).join(" -- ")],
+    prints: /pg-del group0.*'Port_Group', deleted: 12.*^12 rows can be restored$/ms,
+    servers: true,
+  },
+  "library-plans-6": { prints: /^protection: (unprotected|unknown)\nkeeper /m, servers: true },
   "backup-1": { prints: /is good/, servers: true },
   "library-files-3": { prints: /from a follower is good\n\d+ kept, \d+ removed/, servers: true },
   "library-files-4": { prints: /^started .*continuous\/OVN_\w+-.*\.db$/m, servers: true },

@@ -217,7 +217,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "undelete",
     task: TASK.data,
     work: "searching the logs and backups",
-    summary: "restore a deleted router, switch, port or other row",
+    summary: "restore a deleted row, or undo a mass deletion",
     load: () => import("./change/undelete.ts"),
   },
   {

@@ -44,7 +44,7 @@ describe("every command", () => {
 
   test("has about half of the 478 options of the four programs that it replaces", () => {
     const options = leaves.flatMap((leaf) => leaf.options);
-    expect(options.length).toBeLessThanOrEqual(295);
+    expect(options.length).toBeLessThanOrEqual(301);
   });
 
   test("takes times with a unit, never as a bare number", () => {

@@ -9,6 +9,7 @@ export type { FindingCode } from "./findings/index.ts";
 export { isFrozen } from "./findings/silence.ts";
 export type { Evidence, EvidenceSource, Remedy, RemedyKind, Severity } from "./findings/types.ts";
 export type { DatabaseHistory, History, KnownCluster } from "./history/history.ts";
+export type { MassDeletion, RecentChanges, SearchedLog, SettingChange } from "./observe/recent/types.ts";
 export type { FoundNotice, Leftovers, NoticeFacts } from "./notices/types.ts";
 export type { IdentityRecords } from "./observe/identity-types.ts";
 export type { ServerRole } from "./observe/standalone.ts";

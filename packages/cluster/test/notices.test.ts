@@ -4,11 +4,9 @@ import { expect, test } from "vitest";
 import { assess, type MemberClients, type NoticeFacts, type ServiceReading } from "../src/core.ts";
 import { NOTICES, noticesOf } from "../src/notices/notices.ts";
 import { needsAnotherReading } from "../src/notices/readings.ts";
+import { DELETION, FREEZE, REWRITTEN, SETTING } from "./notice-samples.ts";
 import { cpuLine, EXPIRED, logOf, NORTH, repeatedLog } from "./two-databases.ts";
 
-const FREEZE = { name: "ovnha-freeze-a", keepsAway: "controllers" } as const;
-const CELL = { database: "d", table: "t", uuid: "u", column: "c" };
-const REWRITTEN = { ...CELL, changes: 200, spanMs: 9_000, writers: [], values: [] };
 const DAY_MS = 86_400_000;
 const erased = () => ({ isFromOtherNorthbound: true, datapaths: { north: 3, south: 0 } });
 
@@ -149,6 +147,8 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["info table-dominates", { tableSizes: { OVN_Northbound: { ACL: 100_000, Logical_Switch: 136 } } }],
   ["warning row-rewritten", { rewritten: [{ ...REWRITTEN, isLoop: true }] }],
   ["info row-rewritten", { rewritten: [{ ...REWRITTEN, isLoop: false }] }],
+  ["info mass-deletion", { changes: { deletions: [DELETION], settings: [{ ...SETTING, atMs: AT_MS - DAY_MS }] } }],
+  ["info settings-changed", { changes: { deletions: [], settings: [SETTING] } }],
   ["critical write-failed", { probes: [{ database: "OVN_Northbound", isCommitted: false }] }],
   ["warning write-slow", { probes: [{ database: "OVN_Northbound", isCommitted: true, latencyMs: 1_500 }] }],
   ["warning plan-unfinished", { leftovers: { plans: [{ name: "restore 0000aaaa" }], pods: [], hasRecords: true } }],

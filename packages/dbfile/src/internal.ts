@@ -5,6 +5,8 @@ export { lockFileOf, lockState } from "./file/edge/lock.ts";
 export { Archive, archiveOf } from "./form/edge/archive.ts";
 export { contentsOf } from "./form/edge/walk.ts";
 export { compareRows } from "./history/edge/compare-rows.ts";
+export type { RowSides, TransactionFacts } from "./history/each-change.ts";
+export { eachChange } from "./history/edge/each-change.ts";
 export { readPendingTransaction } from "./history/edge/pending-transaction.ts";
 export { nameOf as describeRow } from "./history/row-names.ts";
 export { inspectAppended, schemaOf } from "./inspect/edge/inspect.ts";

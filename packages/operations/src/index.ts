@@ -15,6 +15,7 @@ export {
 } from "./examine/edge/admit-bootstrap.ts";
 export { type AcceptOptions, type AcceptResult, acceptCluster } from "./examine/edge/accept-cluster.ts";
 export { type AdvisedExamination, adviseNextStep, type AdviseOptions } from "./examine/edge/advise.ts";
+export { recentChanges } from "./examine/edge/changes.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
 export { examine, Examiner } from "./examine/edge/examine.ts";
 export { prepareRecovery } from "./examine/edge/prepare-recovery.ts";
@@ -83,4 +84,5 @@ export { readSource, type SourceOptions } from "./survey/edge/source.ts";
 export { type SiteSurveyOptions, surveySite } from "./survey/edge/survey-site.ts";
 export type { RestoreFacts, SourceFacts } from "./survey/facts.ts";
 export type { Survey } from "./survey/survey.ts";
-export { planUndelete, undelete, type UndeletePlan, type UndeleteRequest } from "./undelete/edge/undelete.ts";
+export type { UndeletePlan, UndeleteRequest } from "./undelete/edge/request.ts";
+export { planUndelete, undelete } from "./undelete/edge/undelete.ts";

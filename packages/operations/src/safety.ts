@@ -48,7 +48,16 @@ const RULES: Readonly<Record<GuardedCall, SafetyRules>> = {
   planRestart: { options: { ...EVIDENCE, members: "array" } },
   planRestore: { options: { freeze: "boolean", sourceAgeMsMax: "number" } },
   planProtection: { options: { keepGuards: "boolean" } },
-  planUndelete: { options: { atMs: "number" } },
+  planUndelete: {
+    options: {
+      table: "string",
+      atMs: "number",
+      sinceMs: "number",
+      untilMs: "number",
+      tables: "array",
+      client: "string",
+    },
+  },
   readSource: { options: { verify: "boolean" } },
   surveyRecovery: { options: { databases: "array", keep: "array", history: HISTORY } },
   surveyRestore: { options: { databases: "array" } },

@@ -1,52 +1,83 @@
-/** `ovnha undelete`: brings a deleted row of Northbound back, on the running cluster. */
+/** `ovnha undelete`: brings deleted rows of Northbound back, on the running cluster. */
 import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
-import { planUndelete, undelete, type UndeletePlan } from "@ovnha/operations";
+import { planUndelete, undelete, type UndeletePlan, type UndeleteRequest } from "@ovnha/operations";
 import type { Command } from "commander";
 import { chosenBackups } from "../backup/folder.ts";
 import { Inputs } from "../backup/input.ts";
 import type { CommandContext } from "../command.ts";
-import { dateText } from "../file/text.ts";
 import { completeCommands } from "../report/advice.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
-import { moment } from "../terminal/arguments.ts";
-import { addConfirmOptions, confirm, type ConfirmFlags, REFUSED_HEADLINE } from "../terminal/confirm.ts";
+import { integer, list, moment } from "../terminal/arguments.ts";
+import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
-import { visibleLine } from "../terminal/output.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print } from "../terminal/text.ts";
 import { withBucket } from "./site-bucket.ts";
+import { planText } from "./undelete-text.ts";
 
-type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly from?: readonly string[]; readonly at?: number };
+type Flags = SiteFlags &
+  ConfirmFlags &
+  RiskFlags & {
+    readonly from?: readonly string[];
+    readonly at?: number;
+    readonly transaction?: number;
+    readonly since?: number;
+    readonly until?: number;
+    readonly tables?: readonly string[];
+    readonly client?: string;
+    readonly skipConflicts?: boolean;
+  };
 
 const RISKS = ["MISSING_TARGET", "ADDRESS_TAKEN", "CONFLICT", "SOURCE_CLUSTER"] as const;
-const NAMES_MAX = 8;
 
 const HELP = `
-Restores the row, its child rows and the references to them in one transaction,
-with their original UUIDs. Changes made since the deletion are kept.
-To list deleted rows, run: ovnha file diff BACKUP live
-Example: ovnha undelete Logical_Router edge`;
+A row is a name, or 8 characters of a UUID. Children and references return too,
+and later changes are kept. To list deleted rows: ovnha file diff BACKUP live
+Example: ovnha undelete Logical_Router edge
+Example: ovnha undelete --since "10m ago" --tables Port_Group,ACL`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRiskOption(addConfirmOptions(command), RISKS.map(riskName).join(", "), RISKS.map(riskName))
-    .argument("<table>", "Northbound table, such as Logical_Router")
-    .argument("<row>", "row name, or the first 8 characters of its UUID")
+    .argument("[table]", "Northbound table, such as Logical_Router")
+    .argument("[row]", "row name, or the first 8 characters of its UUID")
     .option("--site <file>", "the site file, which describes the cluster")
     .option("--from <files...>", "search only these files or s3:// addresses")
     .option("--at <time>", 'restore the row as of this time, such as "10m ago"', moment)
+    .option(
+      "--transaction <index>",
+      "restore all rows that this log entry deleted",
+      integer(1, Number.MAX_SAFE_INTEGER),
+    )
+    .option("--since <time>", "restore all rows deleted since this time", moment)
+    .option("--until <time>", "with --since, the end of the period", moment)
+    .option("--tables <tables>", "only rows of these tables, with their children", list(String))
+    .option("--client <text>", "only transactions with this text in their comment")
+    .option("--skip-conflicts", "leave out rows that newer rows have replaced")
     .option("--json", "print JSON")
+    // The examples explain the arguments, so that the help fits a screen.
+    .configureHelp({ ...command.configureHelp(), visibleArguments: () => [] })
     .addHelpText("after", HELP)
-    .action(async (table: string, row: string, flags: Flags) =>
-      end(await Inputs.use(terminal, (inputs) => run(table, row, flags, inputs))),
+    .action(async (table: string | undefined, row: string | undefined, flags: Flags) =>
+      end(await Inputs.use(terminal, (inputs) => run(selectionOf(table, row, flags), flags, inputs))),
     );
 }
 
-async function run(table: string, row: string, flags: Flags, inputs: Inputs): Promise<number> {
+function selectionOf(table: string | undefined, row: string | undefined, flags: Flags): UndeleteRequest {
+  const { at: atMs, transaction, since: sinceMs, until: untilMs, tables, client, skipConflicts } = flags;
+  if (row === undefined && (table !== undefined || (transaction ?? sinceMs) === undefined))
+    throw new UsageError(
+      "name a table and a row, or select many rows with --since or --transaction. To limit those to a table, add --tables.",
+    );
+  const options = { atMs, transaction, sinceMs, untilMs, tables, client, skipConflicts };
+  return table === undefined || row === undefined ? options : { ...options, table, row };
+}
+
+async function run(selection: UndeleteRequest, flags: Flags, inputs: Inputs): Promise<number> {
   const { terminal } = inputs;
   const { signal, progress } = terminal;
   if (flags.from?.includes("-") === true)
@@ -57,7 +88,7 @@ async function run(table: string, row: string, flags: Flags, inputs: Inputs): Pr
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
   const known = await memoryOf(site, terminal).recall();
   const search = (searched: Site): Promise<UndeletePlan> =>
-    planUndelete(searched, { ...known, table, row, from, atMs: flags.at, accept, signal }).finally(progress.clear);
+    planUndelete(searched, { ...known, ...selection, from, accept, signal }).finally(progress.clear);
   const local = await search(site);
   const isMissing = from === undefined && local.blockers.some(({ code }) => code === "NOT_FOUND");
   const extended = isMissing ? await withBucket(site, inputs, { wanted: "all" }) : site;
@@ -74,50 +105,4 @@ async function run(table: string, row: string, flags: Flags, inputs: Inputs): Pr
     if (plan.next !== undefined) print(terminal, `Next step: ${plan.next.remedy}.\n`);
   }
   return declined ?? EXIT.good;
-}
-
-function planText({ found, rows, references, blockers, warnings, next }: UndeletePlan): string {
-  const [first] = rows;
-  const lines: string[] = [];
-  if (found !== undefined && first !== undefined) {
-    const { place, deleted, stateMs, isContinuous } = found;
-    const unknownClient = isContinuous
-      ? "an unknown client (the continuous backup does not record clients)"
-      : "an unknown client (the transaction has no comment)";
-    lines.push(`${first.table} ${first.name ?? first.description ?? ""} (${first.uuid})`.replace("  ", " "));
-    if (deleted === undefined) lines.push(`  was deleted after ${dateText(stateMs)} (exact time and client unknown)`);
-    else lines.push(`  was deleted at ${dateText(deleted.dateMs)}`, `  by ${deleted.comment ?? unknownClient}`);
-    lines.push(
-      `  Found a copy from ${dateText(stateMs)} in ${place}.`,
-      "Rows to restore:",
-      ...grouped(rows, ({ table }) => table),
-    );
-    if (references.length > 0)
-      lines.push(
-        "Existing rows whose references will be restored:",
-        ...grouped(references, ({ table, column }) => `${table} (${column})`),
-      );
-  }
-  // The error of an unreadable file can have indented lines, such as the command that unpacks it.
-  lines.push(...warnings.flatMap((text) => `warning: ${text}`.split(/\n(?= {2})/)));
-  if (next !== undefined) lines.push(`warning: ${next.text}`);
-  for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
-  if (blockers.length > 0) lines.unshift(REFUSED_HEADLINE);
-  return lines.map((line) => `${visibleLine(line)}\n`).join("");
-}
-
-function rowText({ uuid, name, description }: UndeletePlan["rows"][number]): string {
-  return name ?? uuid.slice(0, 8) + (description === undefined ? "" : ` (${description})`);
-}
-
-/** Returns a line for each kind of rows, with their first names. */
-function grouped<Row extends UndeletePlan["rows"][number]>(
-  rows: readonly Row[],
-  kindOf: (row: Row) => string,
-): string[] {
-  return [...new Set(rows.map(kindOf))].map((kind) => {
-    const own = new Map(rows.filter((row) => kindOf(row) === kind).map((row) => [row.uuid, rowText(row)]));
-    const more = own.size > NAMES_MAX ? `, and ${own.size - NAMES_MAX} more` : "";
-    return `  ${kind}: ${[...own.values()].slice(0, NAMES_MAX).join(", ")}${more}`;
-  });
 }

@@ -113,6 +113,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     const unprotected = protection && typedUnprotected(protection.unprotected, flags);
     printJson(terminal, {
       ...result,
+      changes: examined.changes,
       logErrors,
       routineWarnings: examined.routineWarnings,
       unprotected,

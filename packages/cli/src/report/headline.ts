@@ -25,7 +25,8 @@ function stoppedIn({ health, verdict }: Report): Report["verdict"]["databases"] 
 function summaryOf(report: Report): string {
   const { health, verdict } = report;
   if (exitOfHealth(health) === EXIT.good) {
-    const reservation = protectionClause(report) ?? doubtsOf(report)[0]?.title;
+    const deletion = shownNotices(report).find(({ code }) => code === "mass-deletion");
+    const reservation = deletion?.text.split(". ")[0] ?? protectionClause(report) ?? doubtsOf(report)[0]?.title;
     return reservation === undefined
       ? `no faults found in ${databaseList(verdict.databases)}`
       : `the databases work, but ${reservation}`;

@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { rawCall, runCommand } from "@ovnha/testkit";
 import { expect } from "vitest";
+import type { Notice } from "../../src/report/notices.ts";
 import { OvnSite } from "../monitor/ovn-site.ts";
 
 const NB = "OVN_Northbound";
@@ -71,3 +72,13 @@ export async function undeleted(site: OvnSite, words: string): Promise<string> {
 /** Runs the command that a refusal has printed. */
 export const follow = (site: OvnSite, text: string): Promise<string> =>
   undeleted(site, /`ovnha undelete (\S+ \S+)/.exec(text)![1]!);
+
+/** Returns the commands that create a port group with a port and two rules. */
+export function groupCommands(name: string): string[] {
+  const rule = (priority: number, action: string) => `acl-add ${name} to-lport ${priority} outport==@${name} ${action}`;
+  return [`lsp-add first ${name}-port`, `pg-add ${name} ${name}-port`, rule(1, "drop"), rule(2, "allow")];
+}
+
+export async function massDeletionOf(site: OvnSite): Promise<Notice | undefined> {
+  return (await site.judge("doctor")).notices.find(({ code }) => code === "mass-deletion");
+}

@@ -1,6 +1,7 @@
 /** The table of all notices, and their evaluation. */
 import { adviceOf, advised } from "../advice/advice.ts";
 import { compareSeverity } from "../findings/types.ts";
+import { CHANGE_NOTICES } from "./changes.ts";
 import { CHASSIS_NOTICES } from "./chassis.ts";
 import { lockSafeRemedy } from "./erased.ts";
 import { GROWTH_NOTICES } from "./growth.ts";
@@ -24,6 +25,7 @@ export const NOTICES: readonly NoticeDefinition[] = [
   ...CHASSIS_NOTICES,
   ...LIMIT_NOTICES,
   ...GROWTH_NOTICES,
+  ...CHANGE_NOTICES,
   ...UPKEEP_NOTICES,
 ];
 
@@ -79,5 +81,6 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
     ...northdNoticesOf(facts),
     ...(hasNoListener ? chassis.slice(0, 1) : chassis),
     ...others,
+    ...found(CHANGE_NOTICES, facts),
   ]);
 }

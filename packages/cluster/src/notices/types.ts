@@ -9,6 +9,7 @@ import type {
   SiteLimits,
   SiteSamples,
 } from "../observe/surroundings/types.ts";
+import type { RecentChanges } from "../observe/recent/types.ts";
 import type { RewrittenRow } from "../observe/surroundings/rewrites.ts";
 import type { RowCounts } from "../observe/tables.ts";
 import type { Observation } from "../observe/types.ts";
@@ -52,6 +53,8 @@ type NoticeCode =
   | "pool-nearly-full"
   | "table-dominates"
   | "row-rewritten"
+  | "mass-deletion"
+  | "settings-changed"
   | "write-failed"
   | "write-slow"
   | "content-differs"
@@ -149,6 +152,8 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   /** The rows of each table, by database. */
   readonly tableSizes?: Readonly<Record<string, RowCounts>> | undefined;
   readonly rewritten?: readonly RewrittenRow[] | undefined;
+  /** Pass its `settings` only if there is a fault that they could explain. */
+  readonly changes?: Pick<RecentChanges, "deletions" | "settings"> | undefined;
   readonly kubernetes?: RepairObstacles | undefined;
   readonly doubts?: readonly ClusterDoubt[] | undefined;
   readonly leftovers?: Leftovers | undefined;

@@ -316,7 +316,8 @@ export function* applyStep(
   return yield* stopping(step, contentAfter(before, step, reader, budget, rowsInFile));
 }
 
-function* contentAfter(
+/** Like {@link applyStep}, but throws a `DbFileError`. */
+export function* contentAfter(
   before: DatabaseContent | undefined,
   step: Step,
   reader: RecordReader,

@@ -17,10 +17,13 @@ export type Reference = {
 };
 
 export type LostRows = {
-  /** The whole database at that time. */
+  /** The whole database before the first deletion. */
   readonly content: DatabaseContent;
-  readonly first: TableRow;
-  /** The row and all that the server deletes with it unless another row holds them, by uuid. */
+  /** The rows that were asked for. */
+  readonly requested: readonly TableRow[];
+  /** They are the deletions of a transaction or a period, instead of one named row. */
+  readonly isBulk: boolean;
+  /** Those rows and all that the server deletes with them unless another row holds them, by uuid. */
   readonly rows: ReadonlyMap<string, TableRow>;
   /** From other rows to these. */
   readonly incoming: readonly Reference[];
@@ -36,7 +39,11 @@ export function elementsOf(value: Value): (readonly [Atom, Atom | undefined])[] 
 }
 
 export function referencesOf({ tables }: DatabaseContent, from: TableRow): Reference[] {
-  const columns = [...(tables.get(from.table)?.schema.columns.values() ?? [])];
+  return referencesIn(tables.get(from.table)?.schema, from);
+}
+
+export function referencesIn(schema: TableSchema | undefined, from: TableRow): Reference[] {
+  const columns = [...(schema?.columns.values() ?? [])].filter(({ type }) => type.key.refTable ?? type.value?.refTable);
   return columns.flatMap((column) =>
     elementsOf(from.row[column.name]).flatMap(([key, value]) => {
       const to = (base: BaseType | undefined, atom: Atom | undefined): Reference[] =>
@@ -62,13 +69,30 @@ export function isChild({ tables }: DatabaseContent, { table, isStrong }: Refere
   return isStrong && tables.get(table)?.schema.isRoot === false;
 }
 
-export function lostRows(content: DatabaseContent, first: TableRow, deletedBefore: readonly TableRow[]): LostRows {
-  const rows = new Map([[first.row._uuid as string, first]]);
+/** Returns the rows with all their descendants, by uuid. `find` returns a child's state. */
+export function withChildren(
+  content: DatabaseContent,
+  parents: readonly TableRow[],
+  find: (reference: Reference) => AnyRow | undefined,
+): Map<string, TableRow> {
+  const rows = new Map(parents.map((one) => [one.row._uuid as string, one]));
   for (const parent of rows.values())
     for (const reference of referencesOf(content, parent).filter((one) => isChild(content, one))) {
-      const row = content.tables.get(reference.table)?.get(reference.uuid);
+      const row = rows.has(reference.uuid) ? undefined : find(reference);
       if (row !== undefined) rows.set(reference.uuid, { table: reference.table, row });
     }
+  return rows;
+}
+
+/** Leaves out the rows that come back with one of the others. */
+export function withoutChildren(content: DatabaseContent, rows: readonly TableRow[]): TableRow[] {
+  const references = rows.flatMap((one) => referencesOf(content, one));
+  const children = new Set(references.filter((one) => isChild(content, one)).map(({ uuid }) => uuid));
+  return rows.filter(({ row }) => !children.has(row._uuid));
+}
+
+export function lostRows(content: DatabaseContent, first: TableRow, deletedBefore: readonly TableRow[]): LostRows {
+  const rows = withChildren(content, [first], ({ table, uuid }) => content.tables.get(table)?.get(uuid));
   const lostTables = new Set([...rows.values()].map(({ table }) => table));
   const mayRefer = ({ schema }: TableRows): boolean =>
     [...schema.columns.values()].some(({ type }) =>
@@ -80,7 +104,7 @@ export function lostRows(content: DatabaseContent, first: TableRow, deletedBefor
       if (rows.has(row._uuid)) continue;
       for (const one of referencesOf(content, { table: table.name, row })) if (rows.has(one.uuid)) incoming.push(one);
     }
-  return { content, first, rows, incoming, deletedBefore };
+  return { content, requested: [first], isBulk: false, rows, incoming, deletedBefore };
 }
 
 /** Returns the name of a row, if its table has names. */

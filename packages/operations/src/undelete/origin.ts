@@ -1,6 +1,7 @@
 /** Checks that a deleted row comes from this site. Another site can have a row of the same name. */
 import { describeDoubt, type Identity, type SiteCatalogue } from "@ovnha/backup/internal";
-import type { UndeleteChanges, UndeleteRisk } from "./plan.ts";
+import type { UndeleteRisk } from "./draft.ts";
+import type { UndeleteChanges } from "./plan.ts";
 
 type Findings = Pick<UndeleteChanges, "blockers" | "warnings">;
 

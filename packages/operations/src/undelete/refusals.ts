@@ -1,8 +1,10 @@
-/** Why no row was chosen to be brought back. */
+/** Why no row was chosen to be brought back, or only an older state of it. */
+import type { StreamState } from "@ovnha/backup/internal";
 import type { FoundRow } from "@ovnha/dbfile";
 import type { AnyRow } from "@ovnha/client/core";
 import { timeText } from "../planners/recover/time-text.ts";
-import type { UndeleteBlocker, UndeleteChanges } from "./plan.ts";
+import type { UndeleteBlocker } from "./draft.ts";
+import type { UndeleteChanges } from "./plan.ts";
 
 const LISTED_MAX = 10;
 
@@ -60,4 +62,33 @@ export function notFound(
     text,
     remedy: `look up the row's name or UUID with ${lookUp}, or ${other}`,
   };
+}
+
+/** Warns if the wanted state falls into a gap. The continuous backup records all changes of a gap as one transaction. */
+export function gapWarnings(
+  { gaps }: StreamState,
+  deletedMs: number = Number.POSITIVE_INFINITY,
+  atMs: number = deletedMs,
+): string[] {
+  const wantedMs = Math.min(deletedMs, atMs);
+  const gap = gaps.find(({ fromMs, toMs }) => fromMs < wantedMs && wantedMs <= toMs);
+  if (gap === undefined) return [];
+  const period = `from ${timeText(gap.fromMs)} to ${timeText(gap.toMs)}`;
+  return [`the continuous backup has a gap ${period}, so the rows will be restored as they were before the gap`];
+}
+
+/** No transaction of a selection has deleted a row. */
+export function noDeletions(selection: {
+  readonly transaction?: number | undefined;
+  readonly tables?: readonly string[] | undefined;
+  readonly client?: string | undefined;
+}): UndeleteBlocker {
+  const { transaction, tables, client } = selection;
+  const where = transaction === undefined ? "that period" : `transaction ${transaction}`;
+  const by = client === undefined ? "" : ` by the client ${JSON.stringify(client)}`;
+  const text = `no deletion of ${tables?.join(" or ") ?? "any"} rows${by} was found in ${where}`;
+  const unrecorded =
+    client === undefined ? "" : ". The continuous backup records no clients, so it is searched only without --client";
+  const remedy = `run \`ovnha doctor\`, which lists recent mass deletions, or pass a copy of a member's database file to --from${unrecorded}`;
+  return { code: "NOT_FOUND", text, remedy };
 }

@@ -33,15 +33,22 @@ export function rivalColumns(schema: DatabaseSchema, table: string): TableColumn
   return [own, ...holders, [SWITCH, ["ports"]], [SWITCH_PORT, ["options"]]];
 }
 
+/** Returns the tables of the requested rows. Among many rows, rules are left out, because they often share a name. */
+export function tablesFoundByName({ content, requested, isBulk }: LostRows): Set<string> {
+  const tables = new Set(requested.map(({ table }) => table));
+  return isBulk ? new Set([...tables].filter((table) => content.tables.get(table)?.schema.isRoot)) : tables;
+}
+
 /** A name need not be unique for the server, but ovn-nbctl and the clients find a switch or a router by it. */
-export function nameRivals({ first }: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
+export function nameRivals(lost: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
+  const named = tablesFoundByName(lost);
   const rivals = rivalsBy(returning, live, ({ table, row }) => {
     const indexes = live.schema.tables.get(table)?.indexes ?? [];
     // The name has a key of its own, which must not be counted twice.
     const others = indexes.filter((columns) => `${columns}` !== "name");
     const keys = others.map((columns) => `${table} ${JSON.stringify(columns.map((name) => `${row[name]}`))}`);
     const name = nameOf(row);
-    const isUnique = name !== undefined && (table === first.table || others.length < indexes.length);
+    const isUnique = name !== undefined && (named.has(table) || others.length < indexes.length);
     // ovn-northd merges both kinds of ports into one table, and address sets with those of port groups.
     const shared = uniqueNames(table, row).map((mention) => `name ${mention}`);
     return [...keys, ...shared, ...(isUnique ? [`${table} ${name}`] : [])];

@@ -1,5 +1,6 @@
 /** Finds the rows that are rewritten again and again, in the last transactions of a database file (ovsdb(5)). */
 import { isKeyMap } from "@ovnha/client/internal/core";
+import { type Fields, fieldsOf, parseTransaction, programOf, SECRET } from "../recent/transactions.ts";
 
 export type RewrittenRow = {
   readonly database: string;
@@ -28,8 +29,6 @@ const LOOP = { changesMin: 30, valuesMax: 4 };
 const BUSY_CHANGES_MIN = 100;
 const WRITERS_MAX = 3;
 const VALUE_CHARACTERS_MAX = 100;
-/** Reports are copied into tickets, so the values of such columns and map keys are hidden. */
-const SECRET = /psk|passw|secret|token|private|credential|auth/i;
 /** How many rows a report names. */
 export const REPORTED_ROWS_MAX = 3;
 
@@ -39,7 +38,6 @@ const COUNTER_COLUMN = /_cfg$|timestamp$/;
 /** These tables follow the ports that are created and deleted, and new ports reuse the addresses and names of old ones. */
 const GROUP_TABLES: readonly string[] = ["Address_Set", "Port_Group"];
 
-type Fields = Readonly<Record<string, unknown>>;
 type Cell = Pick<RewrittenRow, "table" | "uuid" | "column">;
 type Change = { readonly atMs: number; readonly value: unknown; readonly writer: string | undefined };
 type CellHistory = Cell & { readonly changes: Change[] };
@@ -95,7 +93,7 @@ function cellHistories(tail: string, sinceMs: number): CellHistory[] {
     const { _date: atMs, _comment: comment, ...tables } = parseTransaction(line);
     if (typeof atMs !== "number" || atMs < sinceMs) continue;
     // The rest of a comment can be a command line with secrets.
-    const writer = typeof comment === "string" ? /^[\w./-]{1,60}/.exec(comment)?.[0] : undefined;
+    const writer = programOf(comment);
     for (const { value, ...cell } of changedCells(tables)) {
       const key = `${cell.table} ${cell.uuid} ${cell.column}`;
       const history = histories.get(key) ?? { ...cell, changes: [] };
@@ -111,20 +109,4 @@ function* changedCells(tables: Fields): Generator<Cell & { readonly value: unkno
     for (const [uuid, row] of Object.entries(fieldsOf(rows)))
       for (const [column, value] of Object.entries(fieldsOf(row)))
         if (!isKeyMap(value) && /^[\w-]{1,200}$/.test(table + uuid + column)) yield { table, uuid, column, value };
-}
-
-/** A standalone record is the transaction itself, and a Raft entry has it in `data`. */
-function parseTransaction(line: string): Fields {
-  if (!line.startsWith("{")) return {};
-  try {
-    const record = fieldsOf(JSON.parse(line));
-    return Array.isArray(record["data"]) ? fieldsOf(record["data"][1]) : record;
-  } catch {
-    // The server may still be writing the last line.
-    return {};
-  }
-}
-
-function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {};
 }

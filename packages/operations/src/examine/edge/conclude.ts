@@ -18,6 +18,7 @@ import type { Examination } from "./examination.ts";
 
 export type Evidence = Pick<Examination, "observation" | "verdict" | "history" | "before" | "probes" | "contents"> & {
   readonly values: SourceValues;
+  readonly changes?: Examination["changes"];
   /** It is one of many samples, as those of an exporter are. */
   readonly isFollowed?: true;
   /** Whether each source could be read. */
@@ -48,6 +49,7 @@ export function conclude(
     ...evidence,
     // An operation stops ovn-northd and more on purpose. A hold can last for a day, so the alarms of a followed site stay.
     ...(isChanging && !isFollowed ? {} : { ...samples, ...around }),
+    changes: isChanging ? undefined : evidence.changes,
     leftovers,
     kubernetes,
     probes,

@@ -1,5 +1,5 @@
 /** All that is known about a site at one moment. */
-import type { FoundNotice, Health, History, Observation, Verdict } from "@ovnha/cluster/core";
+import type { FoundNotice, Health, History, Observation, RecentChanges, Verdict } from "@ovnha/cluster/core";
 import type { FindingCause } from "@ovnha/cluster/internal/core";
 import type { SiteSamples } from "@ovnha/cluster/metrics";
 import type { UnderWay } from "../../execute/lock/edge/under-way.ts";
@@ -53,6 +53,8 @@ export interface Examination {
   readonly logErrors?: readonly LogErrors[];
   /** Like `logErrors`, for the warnings that healthy sites log all the time, such as those about closed connections. */
   readonly routineWarnings?: readonly LogErrors[];
+  /** Only a full `examine` sets this. It has the changed settings only if there is a fault that they could explain. */
+  readonly changes?: RecentChanges | undefined;
   /** While there is one, change nothing. A single examination judges nothing around the databases then. */
   readonly operations: UnderWay[];
   readonly probes: (ProbeResult & { readonly database: string })[];

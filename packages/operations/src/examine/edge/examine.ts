@@ -1,11 +1,12 @@
 /** The one examination of a site. Every command that reports on a site prints it, and a recovery plans from it. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe, type ObserveOptions, watch } from "@ovnha/cluster";
-import { type History, type Observation, track, type Verdict } from "@ovnha/cluster/core";
-import { type Site, weightOf } from "@ovnha/cluster/internal/core";
+import { type History, type Observation, type RecentChanges, track, type Verdict } from "@ovnha/cluster/core";
+import { DATABASE_OF, type Site, weightOf } from "@ovnha/cluster/internal/core";
 import { isObjection, askReading, findLogWarnings, reachOf, ServerNames } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
+import { mayComeFromSetting, readChanges, withSouthbound } from "./changes.ts";
 import { conclude, type Evidence } from "./conclude.ts";
 import type { Examination, ExamineOptions } from "./examination.ts";
 import { PacedProbes } from "./paced-probes.ts";
@@ -86,6 +87,7 @@ export class Examiner implements Disposable {
     const context = this.#context;
     context.rowLookUps.clear();
     const isGlance = depth === "glance";
+    let changes: Promise<RecentChanges> | undefined;
     for (let number = 1; ; number++) {
       if (!isGlance) onProgress?.(`querying the members … ${number} of ${Math.max(number, samples)}`);
       const more = number - samples;
@@ -93,9 +95,13 @@ export class Examiner implements Disposable {
       const observation = await this.#observe(questionsAt(depth, more));
       const tracked = await context.memory.track(this.#history, observation);
       context.earlier ??= observation;
+      // The pauses between the last samples hide the time that this takes.
+      if (depth === "full" && more > -SAMPLES.usual)
+        changes ??= readChanges(context.reach, observation, DATABASE_OF.nb);
       if (more >= 0 && !needsMore(depth, tracked.verdict, more)) {
-        const examination = await this.#finish(observation, tracked, begun);
-        if (depth !== "full") return examination;
+        const evidence = await this.#gather(observation, tracked, begun);
+        if (changes === undefined) return this.#conclude(evidence);
+        const examination = await this.#concludeWithChanges(evidence, await changes);
         return { ...examination, ...findLogWarnings(observation, examination, context.readings.at(-1)?.members) };
       }
       // With more samples, a reading at the start shows for how long a change has waited.
@@ -121,7 +127,8 @@ export class Examiner implements Disposable {
     const { memory, reach } = this.#context;
     const tracked = await memory.track(this.#history, observation);
     const needsNorthd = this.#options.depth === "databases" && (await mayBeErased(reach, { ...tracked, observation }));
-    return this.#finish(observation, tracked, new Map(skipped), needsNorthd ? [["northd", SOURCES.northd]] : undefined);
+    const definitions = needsNorthd ? [["northd", SOURCES.northd] as const] : undefined;
+    return this.#conclude(await this.#gather(observation, tracked, new Map(skipped), definitions));
   }
 
   /**
@@ -176,12 +183,12 @@ export class Examiner implements Disposable {
     return this.#previous;
   }
 
-  async #finish(
+  async #gather(
     observation: Observation,
     tracked: Tracked,
     begun: ReadonlyMap<string, Finish>,
     definitions = this.#definitions,
-  ): Promise<Examination> {
+  ): Promise<Evidence> {
     const { databases, probe, content, onProgress } = this.#options;
     const { site } = this.#context.reach;
     // No source may answer from an earlier examination.
@@ -191,7 +198,15 @@ export class Examiner implements Disposable {
     const probes = probe === true ? await probeUntilFast(site, databases) : [];
     if (content === true) onProgress?.("comparing the members' data");
     const contents = content === true ? await compareContents(site, databases) : [];
-    return this.#conclude({ ...read, ...tracked, observation, probes, contents });
+    return { ...read, ...tracked, observation, probes, contents };
+  }
+
+  /** Changed settings matter only beside a fault, so the log of a healthy Southbound is not read. */
+  async #concludeWithChanges(evidence: Evidence, north: RecentChanges): Promise<Examination> {
+    const examination = this.#conclude({ ...evidence, changes: { ...north, settings: [] } });
+    if (!mayComeFromSetting(examination)) return examination;
+    const changes = await withSouthbound(north, this.#context.reach, evidence.observation);
+    return this.#conclude({ ...evidence, changes });
   }
 
   async #follow(sample: Observation, patienceMs: number, probes: Examination["probes"]): Promise<Examination> {

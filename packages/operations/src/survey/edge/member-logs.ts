@@ -63,11 +63,13 @@ export function stateAt(
   options: {
     readonly index?: number | undefined;
     readonly dateMs: number | undefined;
+    /** Default: true, so the file must stay open. */
+    readonly rowsInFile?: boolean;
     readonly signal: AbortSignal | undefined;
   },
 ): Promise<Replayed | undefined> {
   // A file marks an entry as committed only some time after its client was told so.
-  return replay(file, { ...options, includeUncommitted: true, rowsInFile: true }).catch((error: unknown) => {
+  return replay(file, { rowsInFile: true, ...options, includeUncommitted: true }).catch((error: unknown) => {
     if (error instanceof DbFileError && error.code === "NOT_FOUND") return undefined;
     throw error;
   });

@@ -1,8 +1,8 @@
 /** Clients often delete an object in several steps. This finds what the steps around the deletion of a row have taken. */
-import type { DatabaseContent, DbFile, FoundRow, Replayed } from "@ovnha/dbfile";
+import type { DbFile, FoundRow, Replayed } from "@ovnha/dbfile";
 import { type JsonObject, stringifyJson } from "@ovnha/client/core";
 import { transactionsOf } from "../../survey/edge/member-logs.ts";
-import { isChild, labelOf, type LostRows, referencesOf, type TableRow, undeleteCommand } from "../lost-rows.ts";
+import { labelOf, type LostRows, referencesOf, type TableRow, undeleteCommand, withoutChildren } from "../lost-rows.ts";
 import type { LiveRows } from "../rivals.ts";
 import { BYTES_MAX, STEPS_MS } from "./deleted-before.ts";
 
@@ -12,7 +12,8 @@ const REFERENCE = /\["uuid","([0-9a-f-]{36})"\]/g;
 /** Returns warnings about the other rows that the same transaction has deleted, and about references that went shortly before. */
 export async function otherLosses(
   file: DbFile,
-  { content, first, rows, incoming }: LostRows,
+  first: TableRow,
+  { content, rows, incoming }: LostRows,
   state: Pick<Replayed, "index" | "dateMs">,
   deleted: NonNullable<FoundRow["deleted"]>,
   readUuids: (tables: readonly string[]) => Promise<LiveRows>,
@@ -59,7 +60,11 @@ export async function otherLosses(
     together.filter(({ table, row }) => !live?.tables.get(table)?.has(row._uuid)),
   );
   if (missing.length > 0) {
-    const commands = missing.slice(0, NAMED_MAX).map(undeleteCommand).join(" and ");
+    const time = new Date(deleted.dateMs ?? 0).toISOString();
+    const commands =
+      missing.length > NAMED_MAX && deleted.dateMs !== undefined
+        ? `\`ovnha undelete --since ${time} --until ${time}\``
+        : missing.slice(0, NAMED_MAX).map(undeleteCommand).join(" and ");
     warnings.push(
       `the transaction that deleted this row also deleted ${listed(missing.map(({ row }) => row._uuid))}. To restore ${missing.length === 1 ? "that row" : "those rows"}, run ${commands}`,
     );
@@ -68,11 +73,4 @@ export async function otherLosses(
   const before = new Date([...removedMs.values()].reduce((a, b) => Math.min(a, b)) - 1).toISOString();
   const lost = `in the minute before it was deleted, the row lost its link to ${listed([...removedMs.keys()])}`;
   return [...warnings, `${lost}. To restore the state before that change, add --at ${before}`];
-}
-
-/** Leaves out the rows that come back with one of the others. */
-function withoutChildren(content: DatabaseContent, rows: readonly TableRow[]): TableRow[] {
-  const references = rows.flatMap((one) => referencesOf(content, one));
-  const children = new Set(references.filter((one) => isChild(content, one)).map(({ uuid }) => uuid));
-  return rows.filter(({ row }) => !children.has(row._uuid));
 }

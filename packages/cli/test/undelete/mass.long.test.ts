@@ -1,0 +1,157 @@
+/** `undelete` for a transaction or a period, and what `doctor` shows about recent changes, on real servers with ovn-northd. */
+import { followBackup } from "@ovnha/backup";
+import { listStreams } from "@ovnha/backup/internal";
+import { readSite } from "@ovnha/cluster";
+import { planUndelete, recentChanges, undelete } from "@ovnha/operations";
+import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { describe, expect, onTestFinished, test } from "vitest";
+import type { OvnSite } from "../monitor/ovn-site.ts";
+import { compact, flat, groupCommands, massDeletionOf, refused, rowsOf, startSite, undeleted, write } from "./site.ts";
+
+const NAMES = Array.from({ length: 12 }, (_, number) => `g${number}`);
+const since = (): string => `--since ${new Date().toISOString()}`;
+const column = async (site: OvnSite, table: string, name = "name"): Promise<string[]> =>
+  (await site.nbctl("--bare", `--columns=${name}`, "list", table)).split(/\s+/).filter(Boolean).sort();
+
+describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_000 }, () => {
+  test("selects a transaction, tables or a client", async () => {
+    const site = await startSite(1);
+    await write(site, ...NAMES.slice(0, 3).flatMap(groupCommands), "lr-add a", "lr-add b");
+    const before = await rowsOf(site);
+    const period = since();
+    await write(site, "pg-del g0", "lr-del a");
+    await write(site, "pg-del g1", "lr-del b");
+    const remove = { op: "delete", table: "Port_Group", where: [["name", "==", "g2"]] };
+    await rawCall(site.sockets("nb"), "transact", [
+      "OVN_Northbound",
+      remove,
+      { op: "comment", comment: "gc \u001b[2J" },
+    ]);
+
+    await refused(site, `${period} --client nobody`, "NOT_FOUND");
+    await refused(site, `${period} --tables ACL`, "cannot exist without Port_Group");
+    const text = await undeleted(site, `${period} --client gc`);
+    expect(text).toMatch(/Port_Group: 1 row \(g2\) ACL: 2 rows .*first stop the client/);
+    expect(text).not.toContain("\u001b");
+    const { out } = await site.ovnha("undelete", "Logical_Router", "a", "--dry-run", "--json");
+    await undeleted(site, `--transaction ${JSON.parse(out).plan.found.deleted.index}`);
+    expect([await column(site, "Port_Group"), await column(site, "Logical_Router")]).toEqual([["g0", "g2"], ["a"]]);
+    await undeleted(site, `${period} --tables Port_Group`);
+    expect(await column(site, "Logical_Router")).toEqual(["a"]);
+    await undeleted(site, period);
+    expect(await rowsOf(site)).toEqual(before);
+    await refused(site, period, "all selected rows exist again");
+    for (const words of [
+      "Port_Group",
+      `Port_Group g0 ${period}`,
+      `${period} --transaction 3`,
+      `${period} --tables Acl`,
+    ])
+      expect((await site.ovnha("undelete", ...words.split(" "), "--yes")).code, words).toBe(64);
+  });
+
+  test("restores the last state of each row, and the references that earlier steps removed", async () => {
+    const site = await startSite(1);
+    await write(
+      site,
+      ...NAMES.slice(0, 2).flatMap(groupCommands),
+      "lb-add lb 10.0.0.1:80 10.0.0.2:80",
+      "ls-lb-add first lb",
+    );
+    await write(site, "ls-add second", "lsp-add first moved", "lsp-add first passing");
+    const [moved] = (await site.nbctl("get", "Logical_Switch_Port", "moved", "_uuid")).split("\n");
+    const period = since();
+    await write(site, "pg-del g0");
+    await write(site, "lsp-add first new", "pg-set-ports g1 g1-port new passing", "acl-add g1 to-lport 3 ip drop");
+    await write(site, `remove Logical_Switch first ports ${moved}`, `add Logical_Switch second ports ${moved}`);
+    const before = new Map([...(await rowsOf(site))]);
+    for (const command of ["ls-lb-del first lb", "lb-del lb", "lsp-del g1-port", "lsp-del moved", "pg-del g1"])
+      await write(site, command);
+
+    const own = await readSite(site.path);
+    const plan = await planUndelete(own, { sinceMs: Date.parse(period.slice("--since ".length)) });
+    // Another client may remove a member of a returning group while the operator reads the plan.
+    await write(site, "lsp-del passing");
+    await undelete(own, plan);
+    const after = await rowsOf(site);
+    const passing = /,?Logical_Switch_Port\{[^{}]*name="passing"[^{}]*\},?/;
+    const withoutPassing = (row = ""): string => row.replace(passing, "").replaceAll(",", "");
+    for (const [uuid, row] of before) expect(withoutPassing(after.get(uuid))).toBe(withoutPassing(row));
+    expect(await column(site, "Port_Group")).toEqual(["g0", "g1"]);
+  });
+
+  test("never restores a row beside its replacement", async () => {
+    const site = await startSite(1);
+    await write(site, ...NAMES.slice(0, 3).flatMap(groupCommands), "lr-add r", "lr-route-add r 0.0.0.0/0 192.0.2.1");
+    const period = since();
+    for (const hop of [2, 3]) {
+      await write(site, "pg-del g0", "lr-route-del r");
+      await write(site, "pg-add g0", `acl-add g0 to-lport ${hop}0 ip drop`, `lr-route-add r 0.0.0.0/0 192.0.2.${hop}`);
+    }
+    await write(site, "lr-route-del r", "clear Port_Group g1 acls");
+    await write(site, "pg-del g0", "pg-del g1", "pg-del g2");
+    await write(site, "pg-add g1");
+
+    expect(await refused(site, period, "NAME_TAKEN")).toContain("add --skip-conflicts");
+    expect(await undeleted(site, `${period} --skip-conflicts`)).toContain("Rows that stay deleted");
+    expect(await column(site, "Port_Group")).toEqual(["g0", "g1", "g2"]);
+    expect(await column(site, "ACL", "priority")).toEqual(["1", "2", "30"]);
+    expect(await column(site, "Logical_Router_Static_Route", "nexthop")).toEqual(["192.0.2.3"]);
+  });
+
+  test("works from the continuous backup after all members have compacted", async () => {
+    const site = await startSite(3);
+    const into = site.at("m1", "backups");
+    const abort = new AbortController();
+    const following = followBackup({
+      databases: [{ database: "OVN_Northbound", remote: site.sockets("nb") }],
+      into,
+      signal: abort.signal,
+    });
+    const stop = () => {
+      abort.abort();
+      return following;
+    };
+    onTestFinished(stop);
+    const recorded = () => {
+      const nowMs = Date.now();
+      return waitFor(async () => (await listStreams(into)).find(({ state }) => state.currentMs > nowMs), {
+        what: "the continuous backup",
+      });
+    };
+    await write(site, ...NAMES.flatMap(groupCommands));
+    await recorded();
+    const before = await rowsOf(site);
+    for (const name of NAMES) await site.nbctl("pg-del", name);
+    const { path } = await recorded();
+    await compact(site, ["m1", "m2"]);
+    const { deletions } = await recentChanges(await readSite(site.path));
+    expect(deletions).toMatchObject([{ transactions: 12, selection: { client: "ovn-nbctl", from: undefined } }]);
+
+    await compact(site);
+    await stop();
+    const notice = await massDeletionOf(site);
+    expect(notice).toMatchObject({
+      text: expect.stringContaining("Port_Group 12 of 12"),
+      command: expect.stringContaining(path),
+    });
+    await site.follow(notice);
+    expect(await rowsOf(site)).toEqual(before);
+    // Now no log shows that the rows are back.
+    await compact(site);
+    expect(await massDeletionOf(site)).toBeUndefined();
+  });
+
+  test("doctor shows changed settings only beside a fault", async () => {
+    const site = await startSite(3);
+    await write(site, "set NB_Global . options:use_logical_dp_groups=false options:e2e_timestamp=1");
+    await site.sbctl("set-connection", `read-only`, `punix:${site.at("m1", "extra.sock")}`);
+    const doctor = async () => flat((await site.ovnha("doctor", "--samples", "1")).out);
+    expect(await doctor()).not.toContain("settings-changed");
+    await site.stop("m3 sb");
+    const text = await doctor();
+    expect(text).toMatch(/settings-changed: OVN_Southbound .*Connection target=punix:.*read_only=true.*set-connection/);
+    expect(text).toContain(": NB_Global options:use_logical_dp_groups. ");
+    expect(text).not.toContain("mac_prefix");
+  });
+});

@@ -1,0 +1,135 @@
+/** Searches the members' logs and the continuous backup for the deletions of a transaction or a period, and plans their return. */
+import { isContinuous } from "@ovnha/backup/internal";
+import { commentText, programOf } from "@ovnha/cluster/internal";
+import type { DatabaseContent, DbFile } from "@ovnha/dbfile";
+import { eachChange, type TransactionFacts } from "@ovnha/dbfile/internal";
+import { neutronUndeleteWarning } from "../../planners/neutron.ts";
+import { timeText } from "../../planners/recover/time-text.ts";
+import { FileSearch, type OpenedFile, stateAt } from "../../survey/edge/member-logs.ts";
+import { hasNeutronKeys } from "../../survey/edge/neutron-keys.ts";
+import { placesOf } from "../../survey/edge/places.ts";
+import { type DeletedRow, Deletions } from "../deletions.ts";
+import { neededColumns, tagWarnings } from "../plan.ts";
+import { planBulk } from "../plan-bulk.ts";
+import { gapWarnings, noDeletions, refusal } from "../refusals.ts";
+import { countForeignRows, DATABASE, type LiveDatabase, readLive } from "./live.ts";
+import type { DeletionsRequest, Planned, SearchContext, SearchResult } from "./request.ts";
+
+/** The continuous backup dates a transaction when it arrives, so a time from a member's log is slightly earlier. In ms. */
+const ARRIVAL_MS = 500;
+const CLIENTS_MAX = 5;
+
+const STOP_FIRST = "first stop the client that deleted these rows, or it will delete them again";
+
+/** What the files that were read so far have shown. */
+type Findings = {
+  readonly deletions: Deletions;
+  readonly places: string[];
+  readonly warnings: Set<string>;
+  /** The state before the earliest deletion. */
+  content?: DatabaseContent;
+  isNeutron?: boolean;
+  /** The earliest moment that a file covers. */
+  beginsMs: number;
+};
+
+export async function planDeletions(context: SearchContext, request: DeletionsRequest): Promise<SearchResult> {
+  const { database, situation, catalogue } = context;
+  const { from, transaction, client, sinceMs = 0, untilMs = Number.POSITIVE_INFINITY, signal } = request;
+  const findings: Findings = {
+    deletions: new Deletions(),
+    places: [],
+    warnings: new Set(),
+    beginsMs: Number.POSITIVE_INFINITY,
+  };
+  // A compaction or a new continuous file can fall into the period, so the search ends only with a file that has its start.
+  const search = new FileSearch(async (opened) => {
+    if (opened.about.name !== DATABASE) return undefined;
+    await addDeletions(findings, opened, request);
+    const isComplete = transaction === undefined ? findings.beginsMs <= sinceMs : findings.places.length > 0;
+    return (isComplete && !opened.isBehind && from === undefined) || undefined;
+  }, signal);
+  // Only a log has the clients' comments and the cluster's indexes.
+  const continuous = catalogue
+    .history()
+    .filter((file) => isContinuous(file) && transaction === undefined && client === undefined)
+    .filter(({ startMs, endMs }) => startMs <= untilMs + ARRIVAL_MS && endMs >= sinceMs)
+    .sort((a, b) => b.startMs - a.startMs);
+  const files = from === undefined ? continuous.map(({ path }) => path) : catalogue.ownFirst(from);
+  if (from !== undefined || !(await search.inLogs(placesOf(database.site, undefined, signal), situation)))
+    await search.inFiles(files);
+  if (transaction === undefined && sinceMs < findings.beginsMs && Number.isFinite(findings.beginsMs))
+    findings.warnings.add(
+      `the history begins at ${timeText(findings.beginsMs)}, so earlier deletions are not included`,
+    );
+  const plan = await planFindings(findings, database, request);
+  return { plan, unread: search.unread, paths: findings.places.filter((place) => files.includes(place)) };
+}
+
+async function addDeletions(findings: Findings, opened: OpenedFile, request: DeletionsRequest): Promise<void> {
+  const { file, place, stream, isBehind, beginsMs } = opened;
+  const { from, untilMs = Number.POSITIVE_INFINITY, signal } = request;
+  const lateMs = stream !== undefined && from === undefined ? ARRIVAL_MS : 0;
+  const own = await readDeletions(file, { ...request, untilMs: untilMs + lateMs });
+  findings.beginsMs = Math.min(findings.beginsMs, beginsMs ?? Number.POSITIVE_INFINITY);
+  const first = firstOf(own.rows.values());
+  const earliest = firstOf(findings.deletions.rows.values());
+  if (first === undefined || !findings.deletions.addEarlier(own)) return;
+  findings.places.push(place);
+  const gaps = stream === undefined ? opened.warnings : gapWarnings(stream.state, first.dateMs);
+  for (const text of gaps) findings.warnings.add(text);
+  if (isBehind) findings.warnings.add(`${place} lacks the newest writes, so it may lack some of the deletions`);
+  findings.isNeutron ||= await hasNeutronKeys(file, signal);
+  if (earliest !== undefined && (earliest.dateMs ?? 0) <= (first.dateMs ?? 0)) return;
+  // The rows are needed after the file is closed.
+  const state = await stateAt(file, { index: first.index - 1, dateMs: undefined, rowsInFile: false, signal });
+  if (state !== undefined) findings.content = state.content;
+}
+
+function firstOf(rows: Iterable<DeletedRow>): TransactionFacts | undefined {
+  let first: TransactionFacts | undefined;
+  for (const { by } of rows) if (first === undefined || (by.dateMs ?? 0) < (first.dateMs ?? 0)) first = by;
+  return first;
+}
+
+async function readDeletions(
+  file: DbFile,
+  request: DeletionsRequest & { readonly untilMs: number },
+): Promise<Deletions> {
+  const { transaction, sinceMs = 0, untilMs, client, signal } = request;
+  const isWanted = ({ index, dateMs = 0, comment = "" }: TransactionFacts): boolean =>
+    (transaction === undefined ? sinceMs <= dateMs && dateMs <= untilMs : index === transaction) &&
+    comment.includes(client ?? "");
+  const deletions = new Deletions();
+  await eachChange(file, { isWanted, onChange: (by, row) => deletions.add(by, row) }, { signal });
+  return deletions;
+}
+
+async function planFindings(findings: Findings, database: LiveDatabase, request: DeletionsRequest): Promise<Planned> {
+  const { deletions, content, places, isNeutron } = findings;
+  const lost = content && deletions.lost(content, request.tables);
+  if (lost === undefined || lost.requested.length === 0)
+    return { ...refusal(noDeletions(request)), warnings: [...findings.warnings] };
+  const live = await readLive(database, neededColumns(lost, database.schema));
+  const { skipped, ...changes } = planBulk(lost, deletions, live, request);
+  const transactions = [...new Set([...lost.rows.keys()].flatMap((uuid) => deletions.rows.get(uuid)?.by ?? []))];
+  transactions.sort((a, b) => (a.dateMs ?? 0) - (b.dateMs ?? 0));
+  const byClient = Map.groupBy(
+    transactions.flatMap(({ comment }) => comment ?? []),
+    programOf,
+  );
+  const isEmpty = changes.rows.length === 0;
+  return {
+    ...changes,
+    warnings: [...findings.warnings, ...changes.warnings, ...(isEmpty ? [] : [...tagWarnings(lost), STOP_FIRST])],
+    deletions: {
+      places,
+      transactions: transactions.length,
+      firstMs: transactions[0]?.dateMs ?? 0,
+      lastMs: transactions.at(-1)?.dateMs ?? 0,
+      comments: [...byClient.values()].slice(0, CLIENTS_MAX).map(([comment = ""]) => commentText(comment)),
+      skipped,
+    },
+    ...(isNeutron && !isEmpty && { next: neutronUndeleteWarning(await countForeignRows(database, lost)) }),
+  };
+}

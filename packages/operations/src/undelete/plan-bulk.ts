@@ -1,0 +1,81 @@
+/** Plans the return of many rows, some of which newer rows may have replaced. */
+import type { AnyRow } from "@ovnha/client/core";
+import { plural } from "@ovnha/client/util/plural";
+import { findConflicts } from "./conflicts.ts";
+import type { Deletions } from "./deletions.ts";
+import { Draft, type UndeleteRisk } from "./draft.ts";
+import type { LostRows, TableRow } from "./lost-rows.ts";
+import { draftChanges, type NamedRow, namedRow, type UndeleteChanges } from "./plan.ts";
+import { refusal } from "./refusals.ts";
+import { addressRivals, type LiveRows, nameRivals } from "./rivals.ts";
+
+export type BulkChanges = UndeleteChanges & { readonly skipped: readonly NamedRow[] };
+type BulkOptions = {
+  readonly accept?: readonly UndeleteRisk[] | undefined;
+  readonly skipConflicts?: boolean | undefined;
+};
+
+/** Leaving out a row can reveal another conflict, or leave a child without its parent. */
+const ROUNDS_MAX = 50;
+
+const SKIP_HINT = "To restore the other rows, add --skip-conflicts";
+
+export function planBulk(all: LostRows, deletions: Deletions, live: LiveRows, options: BulkOptions): BulkChanges {
+  const { accept = [], skipConflicts = false } = options;
+  const skipped = new Set<TableRow>();
+  const reasons = new Set<string>();
+  const named = (): NamedRow[] => [...skipped].map((one) => namedRow(all, one));
+  for (let round = 0; round < ROUNDS_MAX; round++) {
+    const lost = { ...all, requested: all.requested.filter((one) => !skipped.has(one)) };
+    const superseded = supersededRows(lost, deletions, live);
+    for (const one of superseded) skipped.add(one);
+    if (superseded.size > 0) continue;
+    const { changes, obstructed } = draftChanges(lost, live, accept, true);
+    if (skipConflicts && obstructed.size > 0) {
+      for (const one of obstructed) skipped.add(one);
+      if (reasons.size === 0) for (const { text } of changes.blockers) reasons.add(text);
+      continue;
+    }
+    const warnings = [...reasons, ...changes.warnings];
+    if (changes.rows.length === 0) return { ...nothingToRestore(skipped.size), warnings, skipped: named() };
+    const last = changes.blockers.at(-1);
+    const blockers =
+      last === undefined || obstructed.size === 0
+        ? changes.blockers
+        : changes.blockers.with(-1, { ...last, remedy: `${last.remedy}. ${SKIP_HINT}` });
+    return { ...changes, blockers, warnings, skipped: named() };
+  }
+  const text = "the same rows were recreated and deleted too often in this period";
+  return { ...refusal({ code: "AMBIGUOUS", text, remedy: "select only the last deletion" }), skipped: [] };
+}
+
+function nothingToRestore(skipped: number): UndeleteChanges {
+  const text =
+    skipped === 0
+      ? "all selected rows exist again"
+      : `newer rows have replaced all ${plural(skipped, "row")} that would be restored`;
+  return refusal({ code: "EXISTS", text, remedy: "there is nothing to undelete" });
+}
+
+/**
+ * Returns the requested rows whose replacement is among the returning rows too. Two controllers can delete and recreate a row many
+ * times, and only its last version may come back.
+ */
+function supersededRows(lost: LostRows, { rows, createdMs }: Deletions, live: LiveRows): Set<TableRow> {
+  const { returning, owners } = new Draft(lost, live, []);
+  const deletedMs = ({ row }: TableRow): number => rows.get(row._uuid)?.by.dateMs ?? Number.POSITIVE_INFINITY;
+  const oldestFirst = [...returning.values()].sort((a, b) => deletedMs(a) - deletedMs(b));
+  const tables = new Map<string, Map<string, AnyRow>>();
+  for (const { table, row } of oldestFirst.filter(({ row }) => createdMs.has(row._uuid)))
+    tables.getOrInsertComputed(table, () => new Map()).set(row._uuid, row);
+  if (tables.size === 0) return new Set();
+  const newer = { schema: live.schema, tables };
+  const pairs = [
+    ...nameRivals(lost, oldestFirst, newer),
+    ...addressRivals(lost, oldestFirst, newer),
+    ...findConflicts(lost, oldestFirst, lost.incoming, newer).map((one) => ({ lost: one.lost, rival: one.present })),
+  ];
+  const isReplaced = ({ lost: old, rival }: (typeof pairs)[number]): boolean =>
+    old.row !== rival.row && (createdMs.get(rival.row._uuid) ?? 0) >= deletedMs(old);
+  return new Set(pairs.filter(isReplaced).flatMap((pair) => owners.get(pair.lost.row._uuid) ?? []));
+}
