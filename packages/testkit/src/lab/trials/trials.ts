@@ -21,6 +21,7 @@ import { KEEPER_RESCUE } from "./keeper-rescue.ts";
 import { KEEPER_RESTORE_TRIALS } from "./keeper-restore.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { MISLED_STANDBY_TRIALS } from "./misled-standby.ts";
+import { MASS_DELETION } from "./mass-deletion.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { REPLACE_MASTERS } from "./replace-masters.ts";
 import { OFFSITE } from "./offsite.ts";
@@ -94,6 +95,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     },
     act: async (lab) => void (await lab.operator.must("undelete", "Logical_Router", "router", "--yes")),
   },
+  "mass-deletion": MASS_DELETION,
   "ports-closed": {
     about:
       "a firewall drops the operator's packets to the client ports; backups and a restart work through ssh and sudo",
