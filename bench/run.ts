@@ -25,6 +25,8 @@ const LIMITS: Readonly<Record<string, number>> = {
   hostile: 540,
   observe: 90,
   doctor: 1_800,
+  "doctor-log": 900,
+  changes: 600,
   ssh: 180,
   inspect: 90,
   convert: 300,

@@ -139,15 +139,19 @@ export function tidy(lab: Lab): void {
 
 export type Ended = { readonly wallMs: number; readonly cpuMs: number; readonly peakMB: number };
 
-/** Runs the built command under time(1). The peak is that of its largest process; servers detach, and do not count. */
-export async function runOvnha(
+/** Runs the built command, and confirms its plan. */
+export function runOvnha(
   lab: Lab,
   args: readonly string[],
   ovnha: readonly string[] = [process.execPath, NPM_COMMAND],
 ): Promise<Ended> {
+  return runTimed(lab, [...ovnha, ...args, "--yes"]);
+}
+
+/** Runs a command of ovnha under time(1). The peak is that of its largest process; servers detach, and do not count. */
+export async function runTimed(lab: Lab, words: readonly string[]): Promise<Ended> {
   const usage = join(lab.folder, "usage");
-  const program = ["env", `XDG_STATE_HOME=${join(lab.folder, "state")}`, ...ovnha];
-  const command = [...program, ...args, "--site", lab.path, "--yes"];
+  const command = ["env", `XDG_STATE_HOME=${join(lab.folder, "state")}`, ...words, "--site", lab.path];
   await runCommand("/usr/bin/time", ["-o", usage, "-f", "%e %U %S %M", ...command], LIMIT_MS);
   const [wall = 0, user = 0, system = 0, kib = 0] = readFileSync(usage, "utf8").split(" ").map(Number);
   return { wallMs: wall * 1_000, cpuMs: (user + system) * 1_000, peakMB: (kib * 1_024) / 1e6 };

@@ -3,7 +3,7 @@ import { realOvs } from "@ovnha/testkit";
 import type { Row } from "./table.ts";
 
 /** These need no server. */
-const ALONE = ["status", "paste", "simulator", "page", "verify", "offsite-requests"];
+const ALONE = ["status", "paste", "simulator", "page", "verify", "offsite-requests", "changes"];
 
 const [name = ""] = process.argv.slice(2);
 if (!ALONE.includes(name) && realOvs() === "skip") {
