@@ -25,7 +25,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   hostile: 540,
   observe: 90,
   doctor: 1_800,
-  "doctor-log": 900,
+  "doctor-log": 1_500,
   changes: 600,
   ssh: 180,
   inspect: 90,

@@ -9,6 +9,8 @@ const SHOWN_MAX = 3;
 const CHANGES_CHARACTERS_MAX = 200;
 /** An older change of a setting is not shown beside a fault, in ms. */
 const JUST_BEFORE_MS = 3_600_000;
+/** A deletion that is this recent may not be over, in ms. */
+const ONGOING_MS = 60_000;
 
 const STOP_FIRST =
   "If this was not intended, first stop the client that deleted the rows, or it will delete them again.";
@@ -45,7 +47,7 @@ const massDeletion: NoticeDefinition = {
     "A member's Raft log or the continuous backup shows that a table lost many rows in the last 24 hours, and the rows are still missing. A common cause is a second controller whose garbage collection removes the rows of the first. The deletion may have been intended, so it does not affect the health. Only `ovnha doctor` reports it.",
   remedy: `${STOP_FIRST} Then restore them with the printed command, which keeps all later writes.`,
   command: ["ovnha", "undelete", "--since", "TIME", "--until", "TIME"],
-  check({ changes, duration }) {
+  check({ changes, observation: { endedMs }, duration }) {
     const deletions = changes?.deletions.slice(0, SHOWN_MAX) ?? [];
     const [latest, ...earlier] = deletions;
     if (latest === undefined) return undefined;
@@ -53,7 +55,10 @@ const massDeletion: NoticeDefinition = {
       text: deletions.map((one) => describeDeletion(one, duration)).join(" "),
       ...advised([
         STOP_FIRST,
-        "Then restore them with the command below, which shows its plan first and keeps all later writes.",
+        endedMs - latest.selection.untilMs < ONGOING_MS
+          ? "It may still be deleting, so run doctor again once it has stopped."
+          : "",
+        "Then restore the rows with the command below, which shows its plan first and keeps all later writes.",
         earlier.length === 0 ? "" : "It restores the most recent deletion; run doctor again for the next one.",
       ]),
       command: ["ovnha", "undelete", ...undeleteArguments(latest)],
