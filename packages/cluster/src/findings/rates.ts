@@ -5,6 +5,9 @@ import { HOUR_MS, type Line } from "../observe/log-lines.ts";
 /** An event that interrupts clients is frequent from this number per hour on. A rolling restart of three members stays below it. */
 export const FREQUENT_PER_HOUR = 5;
 
+/** A quiet server logs nothing for a while, so two logs that are this close may continue each other. In ms. */
+const ADJACENT_MS = 15 * 60_000;
+
 /** Returns the timestamps of the lines that have one, in ascending order. */
 export function timesOf(lines: readonly Line[]): number[] {
   return lines.flatMap(({ atMs }) => atMs ?? []).sort((one, other) => one - other);
@@ -17,6 +20,35 @@ export function describeRate(events: readonly Line[]): string {
   if (spanMs === 0 || timesMs.length < events.length) return `${events.length} times`;
   const total = `${events.length} times in ${formatDuration(spanMs)}`;
   return events.length < 3 ? total : `${total}, about every ${formatDuration(spanMs / (events.length - 1))}`;
+}
+
+/**
+ * Like {@link describeRate}, for the events of several logs. Only the time that some log covers counts. For example, excerpts from
+ * two mornings each have a stall every 6 minutes, and say nothing about the night between them.
+ */
+export function describeRateIn(logs: readonly (readonly Line[])[], events: readonly Line[]): string {
+  const timesMs = timesOf(events);
+  const runs = coveredPeriods(logs)
+    .map(({ fromMs, toMs }) => timesMs.filter((atMs) => atMs >= fromMs && atMs <= toMs))
+    .filter(({ length }) => length > 0);
+  if (runs.length < 2) return describeRate(events);
+  const spanMs = runs.reduce((sum, run) => sum + (run.at(-1) ?? 0) - (run[0] ?? 0), 0);
+  const gaps = timesMs.length - runs.length;
+  const total = `${events.length} times in ${runs.length} separate periods`;
+  return gaps < 2 || spanMs === 0 ? total : `${total}, about every ${formatDuration(spanMs / gaps)}`;
+}
+
+/** Returns the periods from the first to the last line of each log, in ascending order. Those that overlap are merged. */
+function coveredPeriods(logs: readonly (readonly Line[])[]): { fromMs: number; toMs: number }[] {
+  const periods: { fromMs: number; toMs: number }[] = [];
+  const spans = logs.map(timesOf).filter(({ length }) => length > 0);
+  for (const timesMs of spans.sort((one, other) => (one[0] ?? 0) - (other[0] ?? 0))) {
+    const [fromMs, toMs] = [timesMs[0] ?? 0, timesMs.at(-1) ?? 0];
+    const last = periods.at(-1);
+    if (last !== undefined && fromMs - last.toMs <= ADJACENT_MS) last.toMs = Math.max(last.toMs, toMs);
+    else periods.push({ fromMs, toMs });
+  }
+  return periods;
 }
 
 /** Lines that follow each other within this time report the same event. */

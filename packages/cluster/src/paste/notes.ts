@@ -4,7 +4,7 @@ import { describePeers, lookUpPeers } from "../observe/look-ups/peers.ts";
 import { explainElections } from "../findings/election-causes.ts";
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
-import { describeRate, wasEverFrequent } from "../findings/rates.ts";
+import { describeRateIn, wasEverFrequent } from "../findings/rates.ts";
 import { abridge } from "../input/abridge.ts";
 import { knowsLeader } from "../status/leader.ts";
 import { explainClientError } from "./client-errors.ts";
@@ -46,7 +46,7 @@ function withRate(kind: Meaning, logs: readonly (readonly LogLine[])[]): Rated {
   const isFrequent = wasEverFrequent(lines);
   const sentences = [meaning];
   const where = matching.length > 1 ? `In ${matching.length} logs together, the` : "The";
-  if (lines.length > 1) sentences.push(`${where} message occurs ${describeRate(lines)}.`);
+  if (lines.length > 1) sentences.push(`${where} message occurs ${describeRateIn(logs, lines)}.`);
   const peers = lookUp === "peers" && lines.length > 1 ? lookUpPeers(lines, logs.flat()) : [];
   if (peers.length > 0) sentences.push(`It comes from ${describePeers(peers)}.`);
   const elections = lookUp === "elections" && lines.length > 0 ? explainElections(logs) : undefined;

@@ -2,7 +2,7 @@
 import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { assess } from "../../src/core.ts";
+import { assess, explainPaste } from "../../src/core.ts";
 import { timedLog } from "./log-cases.ts";
 
 const TRANSFER = "raft|INFO|Transferring leadership to write a snapshot.";
@@ -87,5 +87,25 @@ describe("sustained load", () => {
     expect(busyIn(timedLog(lines, 6_000))?.evidence[0]?.text).toBe(
       "busy for about 90% of 4 min; 30 of 40 logged wakeups came from [fd00::9]",
     );
+  });
+});
+
+describe("the rate in several pasted logs", () => {
+  const STALL = "timeval|WARN|Unreasonably long 2400ms poll interval (2100ms user, 200ms system)";
+  const noteOf = (count: number, ...agoMs: number[]) => {
+    const texts = agoMs.map((ms, at) => ({
+      name: `ovsdb-server-sb.log.${at + 1}`,
+      text: timedLog(Array(count).fill(STALL), 360_000, AT_MS - ms),
+    }));
+    return explainPaste(texts).logs[0]?.notes?.[0]?.meaning;
+  };
+
+  test("leaves out the time that no log covers", () => {
+    expect(noteOf(4, 0, 86_400_000)).toContain("8 times in 2 separate periods, about every 6 min.");
+    expect(noteOf(1, 0, 86_400_000, 172_800_000)).toContain("3 times in 3 separate periods.");
+  });
+
+  test("counts logs that continue each other as one", () => {
+    expect(noteOf(4, 0, 4 * 360_000)).toContain("8 times in 42 min, about every 6 min.");
   });
 });
