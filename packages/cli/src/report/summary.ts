@@ -54,11 +54,21 @@ function riskText({ code, databases }: OutageRisk): string {
   }[code];
 }
 
+/** Returns the whole sentences or clauses at the start of a text that fit the summary, and at least the first. */
+function firstClauses(text: string): string {
+  const [first = "", ...others] = text.split(/(?=[.;] )/);
+  let kept = first;
+  for (const clause of others) {
+    if (kept.length + clause.length > LONGEST.reason) break;
+    kept += clause;
+  }
+  return kept;
+}
+
 function keeperText({ state, host, dueMs = 0, dueInMs = 0, ageMs, text }: KeeperForecast, hasTasks: boolean): string {
   const keeper = host === undefined ? "A keeper" : `The keeper on ${host}`;
   const reason = text?.replaceAll("\n", " ").replace(/\.$/, "");
-  const brief =
-    reason && reason.length > LONGEST.reason ? reason.slice(0, LONGEST.reason).replace(/ \S*$/, " …") : reason;
+  const brief = reason && firstClauses(reason);
   const because = brief === undefined ? "." : `: ${brief}.`;
   const checked = ageMs === undefined ? "" : ` Its last check was ${duration(ageMs)} ago.`;
   switch (state) {
