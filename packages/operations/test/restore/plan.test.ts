@@ -183,6 +183,7 @@ describe("the plan for a lost cluster", () => {
       ["refuse SOURCE_BEHIND"],
     ],
     ["good, one of three alive", makeFacts((name) => (name === "n1" ? up(name) : DOWN)), ["refuse SOURCE_BEHIND"]],
+    ["cut at a time, the cluster alive", makeFacts((name) => up(name), changed({ gaps: [] })), ["refuse STILL_ALIVE"]],
     [
       "cut at a time, one of three alive",
       makeFacts((name) => (name === "n1" ? up(name) : DOWN), changed({ gaps: [] })),

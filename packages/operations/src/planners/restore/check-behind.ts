@@ -70,7 +70,9 @@ function checkLogs(
   // The member that is furthest ahead has all the entries that the others would lose.
   const applied = Math.max(0, ...servers.map((server) => server.index ?? 0));
   const ahead = servers.find((server) => server.index === applied);
-  if (ahead !== undefined && index !== undefined && applied > index)
+  // Whoever takes a working cluster back to a moment has asked to discard its later entries.
+  const isAtMoment = source.gaps !== undefined && current[key].quorum !== "lost";
+  if (ahead !== undefined && index !== undefined && applied > index && !isAtMoment)
     report(
       `${ahead.name} is at log index ${applied}, but ${path} ends at ${index}, ` +
         `so ${plural(applied - index, "log entry", "log entries")} will be lost`,
