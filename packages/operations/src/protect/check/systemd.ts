@@ -49,6 +49,8 @@ export function unitStatus(host: ProtectedHost, set: UnitSet): Status | undefine
   ];
   const isEnabled = set.units.every((unit) => host.enabled.includes(unit));
   if (!isEnabled && !runs(host, set) && !set.files.every((name) => written.includes(name))) return undefined;
+  if (host.isRoot && set.files.some((name) => name in host.own) && !hasRuntime(host))
+    return failing(`${units} cannot start on ${place}, because it needs Node.js 26.15 or newer. Install that there.`);
   const enable = `as root on that host:\nsystemctl enable --now ${units}`;
   if (!runs(host, set)) return failing(`${units} is not running on ${place}. To start it, run ${enable}`);
   if (!isEnabled) return failing(`${units} would not start after a reboot of ${place}. Run ${enable}`);
