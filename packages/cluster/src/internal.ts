@@ -117,7 +117,7 @@ export { kubectlOptions, type PodSpec, runnerOfSsh } from "./site/runner-spec.ts
 export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";
 export { repairStoredCopy } from "./site/stored-copy.ts";
 export { withoutSecrets } from "./site/without-secrets.ts";
-export { connectionCause, isCostly, isSameCause, urgentRemedy, worstCauses } from "./verdict/causes.ts";
+export { connectionCause, leadingFinding, isCostly, isSameCause, urgentRemedy, worstCauses } from "./verdict/causes.ts";
 export { withRelayStarts } from "./verdict/relay-starts.ts";
 export { isObjection } from "./verdict/to-findings.ts";
 export { worstHealth } from "./verdict/types.ts";

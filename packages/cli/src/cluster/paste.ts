@@ -1,7 +1,7 @@
 /** `ovnha doctor FILE…`: explains pasted statuses and logs. It uses no site file, no cluster and no memory of earlier runs. */
 import type { DatabaseObservation, DatabaseVerdict, PasteReport } from "@ovnha/cluster/core";
-import { groupByCause, weightOf } from "@ovnha/cluster/internal/core";
-import { NOTICES } from "@ovnha/cluster/internal";
+import { groupByCause } from "@ovnha/cluster/internal/core";
+import { leadingFinding, NOTICES } from "@ovnha/cluster/internal";
 import type { Command } from "commander";
 import { quoted } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -236,9 +236,7 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
     ...logs.map(({ findings }) => ({ place: "in a log", findings })),
   ];
   const worst = places.flatMap(({ place, findings }) => {
-    const finding = groupByCause(findings)
-      .flatMap((cause) => [cause.finding, ...cause.consequences])
-      .find((one) => weightOf(one) === health);
+    const [finding] = groupByCause(findings).flatMap((cause) => leadingFinding(cause, health) ?? []);
     return finding === undefined ? [] : [`${finding.title} (${place})`];
   });
   const word = bold(health === "critical" ? "CRITICAL" : "Warning");

@@ -1,6 +1,6 @@
 /** The first line of `status` and `doctor`: the overall health, and the most serious problem. */
 import { weightOf } from "@ovnha/cluster/internal/core";
-import { worstCauses } from "@ovnha/cluster/internal";
+import { leadingFinding, worstCauses } from "@ovnha/cluster/internal";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
@@ -34,10 +34,11 @@ function summaryOf(report: Report): string {
   const stopped = stoppedIn(report);
   if (stopped.length > 0) return `all servers are stopped (${databaseList(stopped)})`;
   if (health === "unknown") return "the cluster's health could not be determined";
-  const worst = worstCauses(verdict)
+  const causes = worstCauses(verdict);
+  const worst = causes
     .flatMap(({ finding, consequences }) => [finding, ...consequences])
     .filter((finding) => weightOf(finding) === health);
-  const [first] = worst;
+  const [first] = causes.flatMap((cause) => leadingFinding(cause, health) ?? []);
   // Of all faults, only this one is known to have stopped workload traffic.
   const erased = shownNotices(report).find(({ code }) => code === "southbound-erased");
   if (first !== undefined && erased === undefined)

@@ -104,6 +104,8 @@ export const PROOFS: Readonly<Record<FindingCode, Proof>> = {
   "frequent-elections": { person: "host" },
   "descriptors-exhausted": { person: "host" },
   "clock-offset": { person: "host" },
+  "tls-key-unusable": { person: "certificates" },
+  "tls-link-failed": { person: "certificates" },
   "tls-error": { person: "certificates" },
   "compaction-elections": { person: "upgrade" },
   "successor-compacting": { person: "upgrade" },

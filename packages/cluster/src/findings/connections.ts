@@ -2,25 +2,16 @@
 import { comparable, hostOf } from "../address.ts";
 import { type Line, ofLastProcess } from "../observe/log-lines.ts";
 import { FAILED_TO_RESOLVE } from "../observe/look-ups/host-names.ts";
-import { roleOf } from "../observe/standalone.ts";
 import { failureText, type MemberView } from "../quorum/view.ts";
 import { USE_CLIENT_PORT } from "./client-address.ts";
 import { type Context, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { unanswered } from "./evidence.ts";
+import { hasEnded } from "./expiry.ts";
 import { explainAttempt, explainHostName, RESTORE_DNS } from "./host-names.ts";
 import { namesOf } from "./logs.ts";
-import { RELOAD_KEYS } from "./socket-errors.ts";
+import { BROKEN_LINKS, isClient, mayLackLink, ownTlsFailures, serverOf, unlinkedPeers } from "./own-links.ts";
+import { LOCAL_CONNECT_ERROR, RELOAD_KEYS } from "./socket-errors.ts";
 
-const BROKEN_LINKS = [
-  "network-split",
-  "peer-link-down",
-  "one-way-link",
-  "disconnected",
-  "remotes-unreachable",
-  "joining-stuck",
-  "relay-disconnected",
-  "standby-cut-off",
-];
 const NAMES_MAX = 5;
 
 export const nameUnresolved: FindingDefinition<"name-unresolved"> = {
@@ -100,11 +91,19 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
         : new Map(current.map((line) => [attemptIn(line).target, line])).values();
       return [...latest].filter((line) => isStillFailing(context, own, line));
     },
+    lookUp(context, member, matching) {
+      const error = LOCAL_CONNECT_ERROR.exec(matching.at(-1)?.text ?? "")?.[1];
+      const isOfRaft = serverOf(context, member)?.status !== undefined;
+      return error !== undefined && isOfRaft
+        ? { title: `a server's connections fail on its own host with "${error}"` }
+        : {};
+    },
     advise(context, member, matching) {
       const last = matching.at(-1);
       const { target, error = "" } = attemptIn(last);
       const cause = last && explainAttempt(last, error, namesOf(context, member));
       const own = serverOf(context, member);
+      if (own?.status !== undefined && LOCAL_CONNECT_ERROR.test(error)) return cause;
       const peers = matching.map((line) => attemptIn(line).target).map((address) => hostOf(address) ?? address);
       if (own !== undefined && (own.status !== undefined || (!isClient(own) && isRaftAddress(context, target))))
         return cause && `The Raft port of ${[...new Set(peers)].sort().join(" and ")} is unreachable. ${cause}`;
@@ -134,33 +133,8 @@ function isStillFailing(context: Context, own: MemberView, line: Line): boolean 
   return peer?.isUnreachable !== true && (line.atMs ?? peerStartMs) >= peerStartMs;
 }
 
-/** Returns whether the log is that of a relay, a standby, or a client such as ovn-northd. */
-function isClient({ seen }: MemberView): boolean {
-  return seen.logText === undefined || roleOf(seen) !== undefined;
-}
-
 function isRaftAddress({ view }: Context, target: string): boolean {
   return view.configured.some(({ address }) => comparable(address) === target);
-}
-
-function serverOf({ view }: Context, member: string): MemberView | undefined {
-  return view.members.find((one) => one.member === member);
-}
-
-/** Returns false if the server is down, or reports that it has all its connections. A pasted log shows neither. */
-function mayLackLink(own: MemberView): boolean {
-  if (own.status !== undefined) return unlinkedPeers(own).length > 0;
-  // A member that has left its cluster needs no connection.
-  if (own.seen.status?.ok === true && !isClient(own)) return false;
-  return !own.isUnreachable && (own.row?.connected !== true || roleOf(own.seen) === "standby");
-}
-
-/** Returns the Raft addresses to which a member has no outgoing connection. */
-function unlinkedPeers({ status }: MemberView): string[] {
-  const { connections = [], servers = [], remotesForJoining = [] } = status ?? {};
-  const down = connections.filter(({ direction, isConnected }) => direction === "out" && !isConnected);
-  const peers = servers.filter(({ nickname }) => down.some((link) => link.nickname === nickname));
-  return [...peers.map(({ address }) => address), ...remotesForJoining].map(comparable);
 }
 
 export const certificateExpired: FindingDefinition<"certificate-expired"> = {
@@ -185,12 +159,18 @@ export const certificateExpired: FindingDefinition<"certificate-expired"> = {
   log: {
     causedBy: "anyone",
     explains: [...BROKEN_LINKS, "client-port-silent", "member-silent", "no-answer"],
-    lasts: "while repeated",
+    lasts: "until restarted",
     // The owner of the certificate receives this alert. The other side logs only that the verification failed.
     pattern: /alert certificate expired/,
-    keep(context, member, matching) {
+    keep(context, member, matching, all) {
       const own = serverOf(context, member);
-      return own === undefined || (own.seen.server?.ok === true && !mayLackLink(own)) ? [] : matching;
+      if (matching.length === 0 || own === undefined) return [];
+      if (own.seen.server?.ok === true && !mayLackLink(own)) return [];
+      if (!hasEnded(context, member, matching, "while repeated")) return matching;
+      // All TLS errors share one rate limit, so those of the server's own attempts can displace the alert for minutes.
+      const isDisplaced = ownTlsFailures(context, member).some(({ text }) => text.endsWith("verify failed"));
+      const startMs = ofLastProcess(all)[0]?.atMs ?? 0;
+      return isDisplaced ? matching.filter(({ atMs = startMs }) => atMs >= startMs) : [];
     },
   },
   check: ({ view }) =>

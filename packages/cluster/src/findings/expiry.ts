@@ -13,6 +13,12 @@ export function isRecurring(timesMs: readonly number[], nowMs: number): boolean 
   return gaps.length > 0 && nowMs - (timesMs.at(-1) ?? 0) <= Math.max(QUIET_MS, 2 * usualMs);
 }
 
+/** Returns whether some lines of a log no longer repeat. Lines without a time may be current. */
+export function hasFallenSilent(lines: readonly Line[], nowMs: number): boolean {
+  const timesMs = lines.flatMap(({ atMs }) => atMs ?? []);
+  return nowMs - (lines.at(-1)?.atMs ?? nowMs) > QUIET_MS && !isRecurring(timesMs, nowMs);
+}
+
 /** Returns whether the problem that these lines of a member's log describe has ended. */
 export function hasEnded(
   context: Context,
@@ -26,7 +32,7 @@ export function hasEnded(
   const timesMs = lines.flatMap(({ atMs }) => atMs ?? []);
   if (lasts === "while repeated") {
     if (isRecurring(timesMs, context.wallMs)) return false;
-    if (context.wallMs - lastMs > QUIET_MS) return true;
+    if (hasFallenSilent(lines, context.wallMs)) return true;
   }
   return lastMs < acknowledgedMs(context, member);
 }

@@ -22,6 +22,10 @@ export const MISSING_KEY =
 export const RELOAD_KEYS =
   "After you replace a certificate or key, run `touch CERTIFICATE KEY`: ovsdb-server reloads them only if both files have changed.";
 
+/** Errors of a connection attempt that has never left its host. */
+export const LOCAL_CONNECT_ERROR: RegExp =
+  /\((Address family not supported|Permission denied|Operation not permitted|Too many open files|Cannot assign requested address)/;
+
 const LISTEN: Explanations = [
   NO_ADDRESS,
   // A Raft listener reports EAGAIN until its name resolves.
@@ -59,7 +63,7 @@ const TLS: Explanations = [
   ],
   [
     /unknown.ca\b|unknown (?:certificate )?authority|certificate verify failed|SELF_SIGNED_CERT|UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|CERT_SIGNATURE_FAILURE/i,
-    `One side does not trust the other's certificate. Check that both use the same CA certificate, and that no certificate has expired. ${RELOAD_KEYS}`,
+    `One side does not trust the other's certificate. Check that both use the same CA certificate, and that no certificate has expired or is not yet valid. ${RELOAD_KEYS}`,
   ],
   [
     /certificate.required|did.not.return.a.certificate/i,

@@ -18,7 +18,7 @@ const isNearlyFull = (used: number, size: number): boolean => used * 100 >= size
 const certificateExpires: NoticeDefinition = {
   code: "certificate-expires",
   severity: "warning",
-  title: `a certificate expires within ${CERTIFICATE_DAYS.warning} days`,
+  title: `a certificate has expired, or expires within ${CERTIFICATE_DAYS.warning} days`,
   explanation: `Once the certificate expires, members and clients cannot reconnect. The severity rises to critical in the last ${CERTIFICATE_DAYS.critical} days.`,
   remedy: `Renew the certificate. ${RELOAD_KEYS}`,
   command: ["ovnha", "doctor"],

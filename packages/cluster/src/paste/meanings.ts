@@ -125,7 +125,7 @@ export const MEANINGS: readonly Meaning[] = [
   {
     pattern:
       /\|(?:jsonrpc|reconnect|stream\w{0,4}|unixctl)\|WARN\|.{0,400}(?:Connection reset by peer|Broken pipe|unexpected eof|(?:receive|send) error: (?:Protocol|Input\/output) error|connection dropped \((?:Protocol error|Input\/output error|End of file))/,
-    codes: ["tls-error"],
+    codes: ["tls-error", "tls-link-failed", "tls-key-unusable"],
     meaning: "A connection ended without an orderly close.",
     lookUp: "peers",
     normal: {

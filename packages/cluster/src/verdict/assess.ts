@@ -10,6 +10,7 @@ import { isSourceUnseen, layoutOf } from "../quorum/layout.ts";
 import { computeQuorum, followsLeader } from "../quorum/quorum.ts";
 import type { Quorum } from "../quorum/types.ts";
 import { type DatabaseView, isSameId, viewDatabase } from "../quorum/view.ts";
+import { withExplainedSplit } from "./explained-split.ts";
 import { findAll, weightOf } from "./to-findings.ts";
 import {
   type DatabaseVerdict,
@@ -71,7 +72,10 @@ function assessDatabase(
     logs,
   });
   const shiftMs = wallMs - nowMs;
-  const findings = findAll(context).map((finding) => ({ ...finding, sinceMs: finding.sinceMs + shiftMs }));
+  const findings = withExplainedSplit(findAll(context)).map((finding) => ({
+    ...finding,
+    sinceMs: finding.sinceMs + shiftMs,
+  }));
   return {
     database: seen.database,
     health: healthOf(view, findings),

@@ -1,5 +1,6 @@
 /** The findings of a database as people read them: one for each cause, with its members and its consequences. */
 import type { FindingCode } from "../findings/index.ts";
+import { LOCAL_CONNECT_ERROR } from "../findings/socket-errors.ts";
 import { compareSeverity, type Severity } from "../findings/types.ts";
 import { weightOf } from "./to-findings.ts";
 import type { Finding, Verdict } from "./types.ts";
@@ -58,8 +59,26 @@ const FAILED_WRITES: readonly FindingCode[] = [
 const REMOVED: readonly FindingCode[] = ["kicked-file", "not-a-member", "removed-while-down"];
 
 /** Faults that break the connections between running servers, and the errors that follow from them. */
-const LINK_CAUSES: readonly FindingCode[] = ["certificate-expired", "name-unresolved"];
+const LINK_CAUSES: readonly FindingCode[] = [
+  "certificate-expired",
+  "tls-key-unusable",
+  "name-unresolved",
+  "tls-link-failed",
+];
+/** These findings explain broken links only if they quote such an error, which no network fault causes. */
+const LINK_ERRORS: Partial<Record<FindingCode, RegExp>> = {
+  "listen-failed": /\|raft\|WARN\|/,
+  "connect-failed": LOCAL_CONNECT_ERROR,
+};
+/** What the servers log while their TLS handshakes fail. */
+const TLS_ERRORS: readonly FindingCode[] = ["tls-link-failed", "tls-error"];
 const BROKEN_LINK: readonly FindingCode[] = ["one-way-link", "peer-link-down", "term-ahead", "connect-failed"];
+/** How a server looks that can connect to no peer. */
+const CUT_OFF: readonly FindingCode[] = [
+  ...BROKEN_LINK,
+  ...JOINING,
+  ...(["peer-down", "disconnected", "relay-disconnected", "standby-cut-off"] as const),
+];
 /** How `cluster/status` shows the connections whose errors `connect-failed` quotes from the logs. */
 const LINK_SYMPTOMS: readonly FindingCode[] = ["network-split", "peer-link-down", "one-way-link", "peer-down"];
 
@@ -73,6 +92,8 @@ type Rule = {
   readonly hidesName?: boolean;
   /** The rule applies only if this finding is present too. */
   readonly onlyWith?: FindingCode;
+  /** The rule applies only to the occurrences that pass this test. */
+  readonly onlyIf?: (finding: Finding) => boolean;
 };
 
 /** The deepest causes come first. A finding belongs to the first cause that explains it. */
@@ -138,12 +159,16 @@ const RULES: readonly Rule[] = [
     (cause): Rule => ({ cause, own: [...SILENCE, ...CRASHED, "control-silent"], any: OUTAGE }),
   ),
   { cause: "election-deadlock", any: [...OUTAGE, ...SILENCE, "network-split", "term-ahead", "stuck-candidate"] },
-  { cause: "certificate-expired", own: [...BROKEN_LINK, "client-port-silent"], any: ["tls-error"] },
+  ...(["certificate-expired", "tls-key-unusable"] as const).map(
+    (cause): Rule => ({ cause, own: [...CUT_OFF, "client-port-silent", "bad-answer"], any: TLS_ERRORS }),
+  ),
   { cause: "name-unresolved", own: [...BROKEN_LINK, "listen-failed", "relay-disconnected"] },
-  ...LINK_CAUSES.map(
+  { cause: "tls-link-failed", own: [...CUT_OFF, "client-port-silent", "bad-answer", "tls-error"] },
+  ...[...LINK_CAUSES, ...(Object.keys(LINK_ERRORS) as FindingCode[])].map(
     (cause): Rule => ({
       cause,
       onlyWith: "network-split",
+      onlyIf: explainsLinks,
       any: ["network-split", ...OUTAGE, ...SILENCE, ...BROKEN_LINK],
     }),
   ),
@@ -159,6 +184,7 @@ const RULES: readonly Rule[] = [
   { cause: "slow-poll", own: BEHIND, any: ["frequent-elections", "client-reconnects"] },
   { cause: "server-busy", own: ["follower-lagging"], any: ["frequent-elections"] },
   { cause: "descriptors-exhausted", own: ["client-port-silent", "control-silent", "one-way-link"] },
+  ...LINK_CAUSES.map((cause): Rule => ({ cause, onlyWith: "peer-link-down", any: OUTAGE })),
   { cause: "peer-link-down", own: ["term-ahead", "one-way-link", "link-flapping", "views-differ"], any: OUTAGE },
   ...LINK_SYMPTOMS.map((cause): Rule => ({ cause, any: ["connect-failed"] })),
   { cause: "peer-not-replicating", own: BEHIND, any: OUTAGE },
@@ -208,11 +234,11 @@ const UNNAMED = /^[0-9a-f]{4} \(.+\)$/;
 export function groupByCause(findings: readonly Finding[]): FindingCause[] {
   const causeOf = new Map<Finding, Finding>();
   const leading = new Set<Finding>();
-  for (const { cause, own = [], any = [], hidesName = false, onlyWith = cause } of RULES)
+  for (const { cause, own = [], any = [], hidesName = false, onlyWith = cause, onlyIf } of RULES)
     for (const finding of findings) {
       // What is not confirmed yet must not hide anything.
       if (finding.code !== cause || weightOf(finding) === "info" || causeOf.has(finding)) continue;
-      if (!findings.some(({ code }) => code === onlyWith)) continue;
+      if (!findings.some(({ code }) => code === onlyWith) || onlyIf?.(finding) === false) continue;
       leading.add(finding);
       for (const other of findings) {
         if (other.code === cause || leading.has(other) || causeOf.has(other)) continue;
@@ -238,21 +264,41 @@ export function groupByCause(findings: readonly Finding[]): FindingCause[] {
  * the explanation of the logged error comes first.
  */
 export function urgentRemedy({ finding, consequences, weight }: FindingCause): string | undefined {
-  if (LINK_CAUSES.includes(finding.code)) return undefined;
+  const explainsSplit = explainsLinks(finding) && consequences.some(({ code }) => code === "network-split");
+  if (LINK_CAUSES.includes(finding.code) || explainsSplit) return undefined;
   const [worst] = consequences;
   const ofWorst = weight === weightOf(finding) || worst?.remedy.kind === "none" ? undefined : worst?.remedy.text;
   const ofError = LINK_SYMPTOMS.includes(finding.code) ? connectionCause(consequences)?.remedy.text : undefined;
   return ofWorst === undefined || ofError === undefined ? (ofWorst ?? ofError) : `${ofError} ${ofWorst}`;
 }
 
+/**
+ * Returns the first finding of this weight among a cause and its consequences. Broken links alone would send the reader to the
+ * network, so the title then begins with their logged cause.
+ */
+export function leadingFinding({ finding, consequences }: FindingCause, weight: string): Finding | undefined {
+  const first = [finding, ...consequences].find((one) => weightOf(one) === weight);
+  if (first === undefined || first === finding || !explainsLinks(finding)) return first;
+  return { ...first, title: `${finding.title}, so ${first.title}` };
+}
+
+/** Returns whether a finding shows, in a server's own log, why that server's links fail. */
+function explainsLinks({ code, evidence }: Finding): boolean {
+  return LINK_CAUSES.includes(code) || evidence.some(({ text }) => LINK_ERRORS[code]?.test(text));
+}
+
 /** Returns the most specific finding that explains broken connections. It is a hint, so use it only in messages. */
 export function connectionCause(findings: readonly Finding[]): Finding | undefined {
   const supported = findings.filter((finding) => weightOf(finding) !== "info");
-  const [group] = [...LINK_CAUSES, "connect-failed"].flatMap((code) =>
-    alike(
-      supported.filter((finding) => finding.code === code),
-      false,
-    ),
+  const ordered = [...LINK_CAUSES, ...Object.keys(LINK_ERRORS)].flatMap((code) =>
+    supported.filter((finding) => finding.code === code),
+  );
+  const [group] = alike(
+    [
+      ...ordered.filter(explainsLinks),
+      ...ordered.filter((one) => one.code === "connect-failed" && !explainsLinks(one)),
+    ],
+    false,
   );
   return group && merged(group);
 }

@@ -30,6 +30,21 @@ export function withoutLinks(built: SampleCluster, index: number): SampleCluster
   return built;
 }
 
+/** Gives all members `ssl:` addresses for Raft. */
+export function withTls(built: SampleCluster): SampleCluster {
+  const secure = (address = ""): string => address.replace("tcp:", "ssl:");
+  for (const one of built.members)
+    one.change(({ address, servers = [] }) => ({
+      address: secure(address),
+      servers: servers.map((server) => ({ ...server, address: secure(server.address) })),
+    }));
+  return built;
+}
+
+export const NO_KEY = "stream_ssl|ERR|Private key must be configured to use SSL";
+const NO_TLS = "reconnect|INFO|ssl:10.0.0.3:6643: connection attempt failed (Protocol not available)";
+export const UNTRUSTED = "stream_ssl|WARN|SSL_connect: error:0A000086:SSL routines::certificate verify failed";
+
 const unlinked = (code: Case["code"], message: string): Case => ({
   code,
   make: (built) => void withLog(withoutLinks(built, 2), 2, [message, message]),
@@ -63,5 +78,13 @@ export const START_CASES: readonly Case[] = [
     "certificate-expired",
     "stream_ssl|WARN|SSL_accept: error:0A000415:SSL routines::sslv3 alert certificate expired",
   ),
+  {
+    code: "tls-key-unusable",
+    make: (built) => void withLog(withTls(withoutLinks(built, 2)), 2, [NO_KEY, NO_TLS, NO_KEY]),
+  },
+  {
+    code: "tls-link-failed",
+    make: (built) => void withLog(withTls(withoutLinks(built, 2)), 2, [UNTRUSTED, UNTRUSTED]),
+  },
   { code: "default-probe", make: (built) => void withLog(built, 2, Array(3).fill(dropOf("10.1.0.7"))) },
 ];

@@ -58,7 +58,9 @@ export function outageCauses(facts: OutageFacts): OutageCause[] {
       databases: [...new Set([...(merged.get(key)?.databases ?? []), database])],
     });
   }
-  const notices = criticalNotices(facts).map(({ code }): OutageCause => {
+  const hasExpired = causes.some(({ finding }) => finding.code === "certificate-expired");
+  const others = criticalNotices(facts).filter(({ code }) => !(hasExpired && code === "certificate-expires"));
+  const notices = others.map(({ code }): OutageCause => {
     const title = NOTICES.find((notice) => notice.code === code)?.title ?? code;
     return { code, title, databases: [], members: [] };
   });

@@ -33,6 +33,8 @@ const CAUSED = [
   "dns_resolve|WARN|10.0.0.3: failed to resolve",
   `reconnect|INFO|${addressOf(3)}: connection attempt failed (No route to host)`,
   "stream_ssl|WARN|SSL_accept: error:0A000415:SSL routines::sslv3 alert certificate expired",
+  "stream_ssl|WARN|SSL_connect: error:0A000086:SSL routines::certificate verify failed",
+  "stream_ssl|ERR|Private key must be configured to use SSL",
   "brand_new|WARN|an error that no rule knows",
   "dns_resolve|WARN|ovn-0: name resolution failed",
   "ovsdb_jsonrpc_server|ERR|ptcp:6642: listen failed: Address already in use",
