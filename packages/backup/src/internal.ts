@@ -36,7 +36,8 @@ export { findRowLoss } from "./catalogue/row-loss.ts";
 export { SiteCatalogue } from "./catalogue/site-catalogue.ts";
 export { addressesIn, type BackupStore, listedStore, readStores } from "./catalogue/store.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";
-export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";
+export { checkDirectoryInUse } from "./directories/edge/in-use.ts";
+export { findRamFileSystem, isScratchDirectory, ramWarnings } from "./directories/edge/ram.ts";
 export {
   compareIdentity,
   type FileIdentity,

@@ -47,6 +47,8 @@ export type NoAnswerReason =
   | "NOT_RESPONDING"
   /** The address is its Raft port, which serves no clients. */
   | "RAFT_PORT"
+  /** The address has `tcp:` for a TLS port, or `ssl:` for a plain one. */
+  | "WRONG_PROTOCOL"
   /** The platform reports that its container or its named pod does not run. */
   | "CONTAINER_DOWN"
   /** Its node has no pod with the labels. */

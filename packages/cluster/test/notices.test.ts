@@ -5,6 +5,7 @@ import { assess, type MemberClients, type NoticeFacts, type ServiceReading } fro
 import { NOTICES, noticesOf } from "../src/notices/notices.ts";
 import { needsAnotherReading } from "../src/notices/readings.ts";
 import { DELETION, FREEZE, REWRITTEN, SETTING } from "./notice-samples.ts";
+import { FAULTS_OF_OTHER_COMMANDS } from "./other-commands.ts";
 import { cpuLine, EXPIRED, logOf, NORTH, repeatedLog } from "./two-databases.ts";
 
 const DAY_MS = 86_400_000;
@@ -168,6 +169,7 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
       })),
     },
   ],
+  ...FAULTS_OF_OTHER_COMMANDS,
   ["warning backup-shrank", backups(backup(10, 0), backup(100, DAY_MS))],
   ["critical data-replaced", { doubts: [{ ...DOUBT, answer: "no" }] }],
   ["critical data-missing", { doubts: [{ ...DOUBT, answer: "no", backupPath: "/backups/nb.db" }] }],

@@ -22,6 +22,7 @@ export { prepareRecovery } from "./examine/edge/prepare-recovery.ts";
 export type { PreparedRecovery, RecoveryRequest } from "./examine/edge/recovery-request.ts";
 export type { NextStep } from "./examine/next-step.ts";
 export type { OutageCause, OutageRisk } from "./examine/outage.ts";
+export type { Unchecked } from "./examine/unchecked.ts";
 export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
 export type { FreshBackup } from "./execute/edge/context.ts";
 export { execute } from "./execute/edge/execute.ts";

@@ -13,3 +13,5 @@ export { ACCEPTABLE } from "./planners/findings.ts";
 export { outlineRecovery } from "./planners/recover/plan.ts";
 export { withAlternative } from "./planners/restore/edge/alternative.ts";
 export { checkAccepted } from "./survey/accepted-warnings.ts";
+export { gate, PROGRESS } from "./execute/gate/gate.ts";
+export { gateObstacles } from "./examine/gate-obstacles.ts";

@@ -138,6 +138,21 @@ export class SiteCatalogue {
     return all.find((entry) => this.#isOwn(entry) && findLosses(entry.manifest, verified).length === 0);
   }
 
+  /** Returns the last periodic backup of the running clusters if it has failed verification. `losses` is empty for a damaged one. */
+  lastFailed(
+    running: readonly (string | undefined)[],
+  ): { readonly entry: ManifestEntry; readonly losses: readonly string[] } | undefined {
+    const [entry] = [...this.#entries, ...this.#empty]
+      .filter(hasManifest)
+      .filter(({ kind, clusterId }) => kind === "periodic" && running.includes(clusterId))
+      .filter(({ endMs }) => !isFromFuture({ createdMs: endMs }, this.#nowMs))
+      .sort((a, b) => b.endMs - a.endMs);
+    if (entry?.trust === "damaged") return { entry, losses: [] };
+    if (entry?.trust !== "unverified") return undefined;
+    const losses = findLosses(entry.manifest, this.intact().filter(isVerified)).map(({ message }) => message);
+    return losses.length === 0 ? undefined : { entry, losses };
+  }
+
   /** Returns the full backup that was taken last, of any cluster, and the site's earlier ones. None is damaged or dated wrongly. */
   intact(): ManifestEntry[] {
     return this.#entries

@@ -144,7 +144,8 @@ function describe(rule: DirectoryRule, directory: DirectoryFacts & { readonly st
 const pathOf = (file: DatabaseFacts): string => (file.state === "present" ? file.file.path : file.path);
 const octal = (mode: number): string => `0${mode.toString(8)}`;
 
-function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase: boolean): CheckFinding[] {
+/** Compares one directory with its rule. `hasDatabase`: a database file is in it. */
+export function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase: boolean): CheckFinding[] {
   const { path } = rule;
   const severity: CheckSeverity = rule.required ? "refuse" : "warn";
   const one = (code: CheckCode, how: CheckSeverity, message: string, remedy: string): CheckFinding => ({

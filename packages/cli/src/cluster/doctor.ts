@@ -33,6 +33,7 @@ import { printHeadline } from "../report/headline.ts";
 import { printStatus } from "../report/render.ts";
 import { examineShown } from "../report/examine.ts";
 import { lostParts, printProtection, typedUnprotected } from "../report/unprotected.ts";
+import { printUnchecked } from "../report/unchecked.ts";
 import { printLogErrors } from "../report/log-errors.ts";
 
 type Flags = SiteFlags &
@@ -71,6 +72,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 /** These warnings are about a future outage, so they do not hide the list of missing protections. */
 const LACK_OF_PROTECTION: readonly string[] = [
   "backup-stale",
+  "backup-failed",
+  "storage-volatile",
+  "restart-unsafe",
   "backup-lagging",
   "offsite-lagging",
   "leader-checker-unsafe",
@@ -116,8 +120,10 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       changes: examined.changes,
       logErrors,
       routineWarnings: examined.routineWarnings,
+      unchecked: examined.unchecked,
       unprotected,
       lostProtection,
+      protectionWarnings: protection?.warnings,
       outage,
     });
   } else {
@@ -138,6 +144,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     const others = notices.filter((notice) => notice !== rejected);
     const shownOthers = noticesBefore({ ...report, notices: others }, conclusion);
     printNotices(terminal, endsWithRecovery ? shownOthers.map(shortenNotice) : shownOthers);
+    if (!isCalm) printUnchecked(terminal, site, examined);
     printTasks(terminal, tasks, { ...flags, accept: [] });
     if (outage !== undefined)
       printSummary(terminal, outage, {
@@ -147,7 +154,9 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
           conclusion.headline === "What to do" ? undefined : distantRemedy(withSiteOptions(verdict, flags), outage),
         hasTasks: tasks.length > 0,
       });
-    printLastLines(terminal, report, conclusion, `(checked ${count(samples, "time")}).`);
+    const scope = examined.unchecked?.length ? "in what ovnha can see " : "";
+    printLastLines(terminal, report, conclusion, `${scope}(checked ${count(samples, "time")}).`);
+    if (isCalm) printUnchecked(terminal, site, examined);
     printCommandAfterTasks(terminal, tasks, { ...flags, accept: [] });
     if (protection !== undefined) printProtection(terminal, protection, notices, flags);
   }

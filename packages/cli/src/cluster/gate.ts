@@ -1,6 +1,7 @@
 /** `ovnha gate`: whether a member may go down now. With `--hold` or `-- COMMAND`, it also reserves that right. */
 import { ServerNames, type SiteSource } from "@ovnha/cluster/internal";
 import { type Passage, passGate } from "@ovnha/operations";
+import { PROGRESS } from "@ovnha/operations/internal";
 import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { completeCommands } from "../report/advice.ts";
@@ -126,8 +127,27 @@ async function ask(source: SiteSource, member: string | undefined, flags: Flags,
   });
 }
 
+type Reason = Passage["reasons"][number];
+
 /** `ovnha doctor` adds nothing to these reasons. */
-const COMPLETE = ["NO_STATUS", "NOT_ASKED", "CRASHING", "PODS_NOT_READY", "MIXED_RELEASES", "EARLY_CONVERSION"];
+const COMPLETE: readonly Reason["code"][] = [
+  "NO_STATUS",
+  "NOT_ASKED",
+  "CRASHING",
+  "PODS_NOT_READY",
+  "MIXED_RELEASES",
+  "EARLY_CONVERSION",
+];
+
+/** Returns whether the cluster only needs time. A member that stays behind gets a finding, which is another reason. */
+function isPassing({ code, finding }: Reason): boolean {
+  return PROGRESS.includes(code) && finding === undefined;
+}
+
+/** Returns whether the gate's answer sends the reader to `ovnha doctor` for this reason. */
+export function needsDoctor(reason: Reason): boolean {
+  return !COMPLETE.includes(reason.code) && !isPassing(reason);
+}
 
 function printAnswer(terminal: Terminal, { isOpen, member, reasons, accepted = [] }: Passage, flags: Flags): void {
   if (flags.json === true)
@@ -149,8 +169,10 @@ function printAnswer(terminal: Terminal, { isOpen, member, reasons, accepted = [
       terminal,
       "\n--accept does not apply while the problem is critical, or if the quorum would depend on an unhealthy member.\n",
     );
-  if (reasons[0]?.code !== "LOCKED" && reasons.some(({ code }) => !COMPLETE.includes(code)))
+  if (reasons[0]?.code !== "LOCKED" && reasons.some(needsDoctor))
     terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
+  else if (!isOpen && reasons.every(isPassing))
+    print(terminal, "\nWhat to do: let the members catch up. With --wait, the gate waits for that.\n");
   const options = new Set(reasons.map(({ accept }) => accept && `--accept ${accept}`));
   if (options.size > 0 && !options.has(undefined))
     terminal.out(`\nTo proceed anyway, add:\n  ${[...options].join(" ")}\n`);

@@ -2,6 +2,7 @@
 import type { ProtectionCheck, ProtectionPart, Unprotected } from "@ovnha/operations";
 import { problemsText } from "./protection.ts";
 import type { SiteFlags } from "../site/options.ts";
+import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { completeCommand, completeCommands } from "./advice.ts";
@@ -20,9 +21,16 @@ const CODES_OF_PART: Partial<Record<ProtectionPart["name"], readonly string[]>> 
   "disk-guards": ["no-guard"],
 };
 
-/** Returns the parts that were set up, but are not known to work. */
-export function lostParts({ parts }: ProtectionCheck): ProtectionPart[] {
-  return parts.filter(({ state }) => state === "failing" || state === "unknown");
+/** Returns the parts that were set up, but are not known to work. A keeper that cannot alert or act is among them. */
+export function lostParts({ parts, repair, warnings = [] }: ProtectionCheck): ProtectionPart[] {
+  const ofKeeper = [
+    ...warnings.filter(({ code }) => code === "alerts-undelivered").map(({ text }) => text),
+    ...(repair.isBlocked ? [`It could not restore a wiped site now: ${repair.reasons.join("; ")}.`] : []),
+  ];
+  return [
+    ...parts.filter(({ state }) => state === "failing" || state === "unknown"),
+    ...ofKeeper.map((text): ProtectionPart => ({ name: "keeper", state: "failing", text })),
+  ];
 }
 
 /** Prints the lost protection that the notices above have not explained, and then what was never set up. */
@@ -37,10 +45,13 @@ export function printProtection(
   if (lost.length > 0)
     print(terminal, completeCommands(`\n${problemsText(lost)}For details, run \`ovnha protect --check\`.\n`, flags));
   const others = check.unprotected.filter(({ code }) => !lost.some((part) => isAbout(part, code)));
-  printUnprotected(terminal, typedUnprotected(others, flags));
+  const weaknesses = (check.warnings ?? [])
+    .filter(({ code }) => code !== "alerts-undelivered")
+    .map(({ text }) => ({ text: completeCommands(visibleLine(text), flags), command: "" }));
+  printUnprotected(terminal, [...typedUnprotected(others, flags), ...weaknesses]);
 }
 
-export function printUnprotected(terminal: Terminal, found: readonly Unprotected[]): void {
+export function printUnprotected(terminal: Terminal, found: readonly Pick<Unprotected, "text" | "command">[]): void {
   if (found.length === 0) return;
   print(terminal, `\n${colours(terminal).bold("Not protected yet")}:\n`);
   for (const { text } of found) print(terminal, `  ${text.replaceAll("\n", "\n    ")}\n`);

@@ -106,6 +106,7 @@ export const PROOFS: Readonly<Record<FindingCode, Proof>> = {
   "clock-offset": { person: "host" },
   "tls-key-unusable": { person: "certificates" },
   "tls-link-failed": { person: "certificates" },
+  "wrong-protocol": { person: "configuration" },
   "tls-error": { person: "certificates" },
   "compaction-elections": { person: "upgrade" },
   "successor-compacting": { person: "upgrade" },

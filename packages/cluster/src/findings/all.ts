@@ -18,6 +18,7 @@ export * from "./listeners.ts";
 export * from "./lists.ts";
 export * from "./members.ts";
 export * from "./mixed-up.ts";
+export * from "./protocol.ts";
 export * from "./quorum.ts";
 export * from "./raft-port.ts";
 export * from "./relays.ts";

@@ -132,7 +132,10 @@ export const fileUnreadable: FindingDefinition<"file-unreadable"> = {
   sources: ["observer"],
   sightings: 2,
   check: ({ view }) =>
-    view.voices.flatMap(({ member, seen: { disk } }) =>
-      disk?.ok === false ? [{ members: [member], evidence: [unanswered(disk.error.message)] }] : [],
-    ),
+    view.voices.flatMap(({ member, seen: { disk } }): Subject[] => {
+      if (disk?.ok === false) return [{ members: [member], evidence: [unanswered(disk.error.message)] }];
+      // The host does not show which file the server has open, so `file-not-open` cannot tell a wrong path from a deleted file.
+      const isAbsent = disk !== undefined && disk.value.file === undefined && disk.value.isOpenFile === undefined;
+      return isAbsent ? [{ members: [member], evidence: [unanswered(`${disk.via} does not exist`)] }] : [];
+    }),
 };

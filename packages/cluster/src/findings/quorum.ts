@@ -19,7 +19,7 @@ import { inStatus, printLinks, printQuorum, rolesOf, unanswered } from "./eviden
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
 import { areAllStopped, remedyOfCause, splitMembers } from "./outage.ts";
-import { explainTlsError } from "./socket-errors.ts";
+import { explainTlsError, PROTOCOL_MISMATCH } from "./socket-errors.ts";
 
 export const noQuorum: FindingDefinition<"no-quorum"> = {
   code: "no-quorum",
@@ -162,6 +162,8 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
     if (members.every(({ seen }) => isToolMissing(seen))) return [{ members: [], evidence, ...MISSING_TOOL }];
     if (members.every(({ seen: { server } }) => server?.ok === false && server.error.reason === "RAFT_PORT"))
       return [{ members: members.map(({ member }) => member), evidence, remedy: advice("inspect", USE_CLIENT_PORT) }];
+    if (members.every(({ seen: { server } }) => server?.ok === false && server.error.reason === "WRONG_PROTOCOL"))
+      return [{ members: members.map(({ member }) => member), evidence, remedy: advice("none", PROTOCOL_MISMATCH) }];
     const isDenied = members.some(({ seen: { status } }) => status?.ok === false && status.error.isDenied === true);
     // A server that fails in the TLS handshake is running, so starting it does not help.
     const causes = new Set(

@@ -12,6 +12,7 @@ import { LIMIT_NOTICES } from "./limits.ts";
 import { MASTER_NOTICES } from "./masters.ts";
 import { NORTHD_NOTICES } from "./northd.ts";
 import { NORTHD_RISKS } from "./northd-risks.ts";
+import { RESTART_NOTICES } from "./restarts.ts";
 import type { FoundNotice, NoticeDefinition, NoticeFacts } from "./types.ts";
 import { UPKEEP_NOTICES } from "./upkeep.ts";
 
@@ -24,10 +25,13 @@ export const NOTICES: readonly NoticeDefinition[] = [
   ...NORTHD_NOTICES,
   ...CHASSIS_NOTICES,
   ...LIMIT_NOTICES,
+  ...RESTART_NOTICES,
   ...GROWTH_NOTICES,
   ...CHANGE_NOTICES,
   ...UPKEEP_NOTICES,
 ];
+
+const CALM: readonly string[] = ["ok", "not-applicable", "info"];
 
 function worstFirst(notices: readonly FoundNotice[]): FoundNotice[] {
   return notices.toSorted((first, second) => compareSeverity(first.severity, second.severity));
@@ -73,14 +77,21 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   const doubts = found(IDENTITY_NOTICES, facts);
   // Another backup of a database that has lost its data would not help.
   const backups = doubts[0]?.severity === "critical" ? undefined : facts.backups;
-  const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], { ...facts, backups });
+  const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], {
+    ...facts,
+    backups,
+  });
   const obstacles = found([...KUBERNETES_NOTICES, planUnfinished, ...MASTER_NOTICES], facts);
-  return worstFirst([
+  const current = [
     ...obstacles,
     ...doubts,
     ...northdNoticesOf(facts),
     ...(hasNoListener ? chassis.slice(0, 1) : chassis),
     ...others,
     ...found(CHANGE_NOTICES, facts),
-  ]);
+  ];
+  // During a fault, mere information about a future restart would only come between the reader and the remedy.
+  const isCalm = [facts.verdict.health, ...current.map(({ severity }) => severity)].every((one) => CALM.includes(one));
+  const ofRestarts = found(RESTART_NOTICES, facts).filter(({ severity }) => isCalm || severity !== "info");
+  return worstFirst([...current, ...ofRestarts]);
 }

@@ -51,6 +51,9 @@ type NoticeCode =
   | "schema-mismatch"
   | "descriptors-low"
   | "pool-nearly-full"
+  | "storage-volatile"
+  | "directory-unfit"
+  | "restart-unsafe"
   | "table-dominates"
   | "row-rewritten"
   | "mass-deletion"
@@ -59,6 +62,7 @@ type NoticeCode =
   | "write-slow"
   | "content-differs"
   | "backup-stale"
+  | "backup-failed"
   | "backup-shrank"
   | "backup-lagging"
   | "offsite-lagging"
@@ -141,6 +145,16 @@ export type ClusterDoubt = {
   readonly lacksKeys?: boolean | undefined;
 };
 
+/** The directory of a member's database files. */
+type DatabaseDirectory = {
+  readonly member: string;
+  readonly path: string;
+  /** The type of its file system, if a reboot or a new container empties that. */
+  readonly volatileType?: string | undefined;
+  /** The other findings of the directory check. */
+  readonly warnings: readonly { readonly code: string; readonly message: string; readonly remedy: string }[];
+};
+
 /** What the checks are given. What is absent is not checked. */
 export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly observation: Observation;
@@ -157,6 +171,9 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly kubernetes?: RepairObstacles | undefined;
   readonly doubts?: readonly ClusterDoubt[] | undefined;
   readonly leftovers?: Leftovers | undefined;
+  readonly directories?: readonly DatabaseDirectory[] | undefined;
+  /** The gate's reasons that no finding shows. `losesData`: the member would come back without its file. */
+  readonly restartObstacles?: readonly { readonly text: string; readonly losesData: boolean }[] | undefined;
   /** The databases whose members have different content. */
   readonly differing?: readonly string[] | undefined;
   /** The servers run in pods, whose start script also starts ovn-northd. */

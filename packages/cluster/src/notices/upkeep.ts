@@ -3,6 +3,7 @@ import { localTlsError } from "../findings/local-tls.ts";
 import { advised, ovnha } from "../advice/advice.ts";
 import { describeSetAside } from "../observe/surroundings/set-aside.ts";
 import { isBroken } from "./databases.ts";
+import { backupFailed } from "./failed-backup.ts";
 import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
 
 /** A test write that takes longer is slow. */
@@ -90,6 +91,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
         }),
       ),
   },
+  backupFailed,
   {
     code: "backup-shrank",
     severity: "warning",
@@ -298,12 +300,16 @@ function keeperSilentMs({ keeper, observation }: NoticeFacts): number | undefine
 
 /** The last words of a keeper that has ended say nothing about the present. */
 function keeperIn(facts: NoticeFacts, ...states: readonly string[]): Occurrence | undefined {
-  const { state = "", atMs = 0 } = facts.keeper ?? {};
-  const isOvertaken = facts.verdict.health === "ok" && facts.observation.endedMs - atMs > KEEPER_ROUND_MS;
+  const { state = "", atMs = 0, text, hasExited } = facts.keeper ?? {};
+  const isFinal = hasExited === true || facts.observation.endedMs - atMs > KEEPER_ROUND_MS;
+  const isOvertaken = facts.verdict.health === "ok" && isFinal;
   const isCurrent = states.includes(state) && keeperSilentMs(facts) === undefined && !isOvertaken;
+  // While a database has a fault, the findings describe it, and the summary has the keeper's reason.
+  const isOnlySign = text !== undefined && facts.verdict.databases.every((one) => !isBroken(one));
+  const reason = isOnlySign ? ` Its reason: ${text.replaceAll("\n", " ").replace(/\.$/, "")}.` : "";
   return isCurrent
     ? {
-        text: `The keeper (ovnha keep) ${state === "proposing" ? "is not allowed to make the repair that it proposes" : "cannot continue without manual action"} (state: ${state}).`,
+        text: `The keeper (ovnha keep) ${state === "proposing" ? "is not allowed to make the repair that it proposes" : "cannot continue without manual action"} (state: ${state}).${reason}`,
       }
     : undefined;
 }

@@ -175,6 +175,7 @@ const RULES: readonly Rule[] = [
   { cause: "network-split", any: [...OUTAGE, ...SILENCE, "one-way-link", "term-ahead"] },
   { cause: "peer-hung", own: BEHIND, any: OUTAGE },
   { cause: "client-on-raft-port", own: ["no-answer", "member-silent", "client-port-silent"] },
+  { cause: "wrong-protocol", own: ["no-answer", "member-silent", "bad-answer"] },
   { cause: "listen-failed", own: ["client-port-silent", "one-way-link"] },
   { cause: "peer-down", own: [...SILENCE, ...CRASHED, "follower-lagging"], any: OUTAGE },
   { cause: "no-active-server", any: ["member-silent", "relay-disconnected"] },

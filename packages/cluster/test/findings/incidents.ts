@@ -54,7 +54,7 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
   E10: ["follower-lagging"],
   F1: ["clients-disconnected", "client-port-silent", "descriptors-exhausted"],
   F4: ["prerequisite-storm"],
-  F7: ["tls-error", "tls-key-unusable", "tls-link-failed", "certificate-expired"],
+  F7: ["tls-error", "wrong-protocol", "tls-key-unusable", "tls-link-failed", "certificate-expired"],
   "failed connections": ["name-unresolved", "connect-failed"],
   F10: ["clock-offset"],
   F11: ["listen-failed", "default-probe"],

@@ -37,9 +37,9 @@ export function mayNeedRecovery(verdict: Verdict, notices: readonly FoundNotice[
   );
 }
 
-/** Leaves out the findings that only follow from querying a running server at its Raft port. */
+/** Leaves out the findings that only follow from querying a running server at its Raft port, or with the wrong protocol. */
 function withoutWrongAddresses(faults: readonly Finding[]): Finding[] {
-  const misaddressed = faults.filter(({ code }) => code === "client-on-raft-port");
+  const misaddressed = faults.filter(({ code }) => code === "client-on-raft-port" || code === "wrong-protocol");
   return faults.filter(({ database, members, evidence }) => {
     const names = misaddressed.flatMap((finding) => (finding.database === database ? finding.members : []));
     const isUnanswered = evidence.some(({ source }) => source === "observer");

@@ -33,6 +33,19 @@ export async function ramWarnings(directory: string): Promise<string[]> {
   return [`${directory} is in RAM (${found}), so a reboot erases the backups. Use a directory on a disk`];
 }
 
+/** Returns whether a directory of this machine is inside a private temporary one, as those of a sandbox are. */
+export async function isScratchDirectory(path: string): Promise<boolean> {
+  const inspector = localInspector();
+  // The path may be another host's, or be on a dead file server, so only one below the temporary directory is inspected.
+  if (relative(tmpdir(), path).startsWith("..")) return false;
+  try {
+    const mounts = parseMounts((await inspector.text("/proc/self/mountinfo")) ?? "");
+    return await isScratch(inspector, await inspector.real(await nearestExisting(inspector, resolve(path))), mounts);
+  } catch {
+    return false;
+  }
+}
+
 async function nearestExisting(inspector: Inspector, path: string): Promise<string> {
   const exists = path === dirname(path) || (await inspector.stat(path)) !== undefined;
   return exists ? path : nearestExisting(inspector, dirname(path));

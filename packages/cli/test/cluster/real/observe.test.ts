@@ -78,7 +78,8 @@ describe("real clusters", () => {
       run("restart", "--dry-run", ...site),
     ]);
     expect(doctor).toMatchObject({ code: 0, err: "" });
-    expect(doctor.out).toContain("Nothing is wrong (checked 3 times).");
+    expect(doctor.out).toContain("Nothing is wrong in what ovnha can see (checked 3 times).");
+    expect(doctor.out).toContain("Not checked: the server logs of node0, node1, node2.");
     expect(doctor.out).toContain("between members: equal");
     expect(metrics.code).toBe(0);
     expect(metrics.out).toContain('ovn_cluster_quorum{database="OVN_Northbound"} 1');

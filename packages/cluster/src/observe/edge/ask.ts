@@ -23,6 +23,7 @@ import type { Answer, AnswerError, MemberObservation, ServerRow } from "../types
 import { noAnswerReason } from "../../control/tool-failure.ts";
 import { socketReason, unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
+import { findWrongProtocol } from "./other-protocol.ts";
 import { unlessRaftPort } from "./raft-port.ts";
 
 export type AskOptions = {
@@ -165,11 +166,24 @@ function askHere<T>(target: Target, { params, read }: Question<T>, options: AskO
       await using session = openSession([...remotes], sessionOptions(options));
       return read(await unlessRaftPort(session, session.call("transact", params, { timeoutMs: options.timeoutMs })));
     } catch (error) {
+      const [remote = ""] = remotes;
+      // A control socket shows the server's listeners, so that no guess is needed.
+      if (target.control === undefined && remotes.length === 1 && wasDropped(error))
+        throw (await findWrongProtocol(remote, sessionOptions(options), options.timeoutMs)) ?? error;
       if (runner === undefined || socket === undefined || !isForAnotherName(error)) throw error;
       return read(await queryThere(runner, socket, params, { ...options, toolPrefix }));
     }
   });
 }
+
+/** Returns whether a server has accepted the connection, and has ended it or sent something else than an answer. */
+function wasDropped(error: unknown): boolean {
+  if (error instanceof TlsError) return DROPPED.includes(error.reason);
+  if (error instanceof TransportError) return DROPPED.includes(error.reason ?? "");
+  return error instanceof OvsdbError && (error.code === "PROTOCOL" || wasDropped(error.cause));
+}
+
+const DROPPED: readonly string[] = ["not-tls", "closed", "EOF", "ECONNRESET", "EPIPE"];
 
 function isForAnotherName(error: unknown): boolean {
   return error instanceof TlsError

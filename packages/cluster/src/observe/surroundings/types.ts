@@ -83,6 +83,8 @@ export type BackupSample = {
   readonly last: (BackupRows & { readonly bytes: number }) | undefined;
   /** The good backups before it. */
   readonly earlier: readonly BackupRows[];
+  /** Present if the newest periodic backup has failed verification. It has a sentence for each loss, and none if it is damaged. */
+  readonly failed?: { readonly path: string; readonly losses: readonly string[] } | undefined;
   /** Present if a continuous backup is expected. `lagMs` is undefined if it has no file of this database. */
   readonly continuous?: { readonly lagMs: number | undefined } | undefined;
   /** Present if the site has an off-site copy. It has one element for each kind of backup in the backup directory. */
@@ -145,6 +147,9 @@ export type SiteSamples = {
     | {
         readonly atMs: number;
         readonly state: string;
+        /** The reason for the state. */
+        readonly text?: string | undefined;
+        readonly hasExited?: boolean | undefined;
         readonly actionsToday: number;
         readonly actionsPerDay: number;
         readonly setAside?: readonly SetAsideWrites[] | undefined;

@@ -11,7 +11,7 @@ import {
   totalRows,
 } from "@ovnha/backup/internal";
 import type { Observation, Site } from "@ovnha/cluster";
-import { DATABASE_OF } from "@ovnha/cluster/internal/core";
+import { DATABASE_OF, serverRowOf } from "@ovnha/cluster/internal/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { checkMount } from "../../memory/edge/mount.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
@@ -43,13 +43,26 @@ export async function readBackups(
     const sound = catalogue.lastSound();
     // A backup that has lost rows does not reset the age, but its size must show that loss.
     const last = newest && sound && { ...newest, atMs: sound.endMs };
+    const failed = failureOf(catalogue, seen, acceptances[at]?.acceptedMs);
     // The scheduled job succeeds without an interconnection database, so only the age shows that its backups have stopped.
-    if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb) return [{ database, ageMaxMs, last, earlier }];
+    if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb)
+      return [{ database, ageMaxMs, last, earlier, failed }];
     const continuous = lagOf?.(database);
     // The files of a continuous backup that was turned off have no uploader any more.
     const offsite = uploads?.filter((one) => one.database === database && (one.kind === "periodic" || continuous));
-    return [{ database, ageMaxMs, last, earlier, continuous, offsite }];
+    return [{ database, ageMaxMs, last, earlier, failed, continuous, offsite }];
   });
+}
+
+function failureOf(
+  catalogue: SiteCatalogue,
+  seen: Observation["databases"][number],
+  acceptedMs = 0,
+): BackupSample["failed"] {
+  const running = seen.members.flatMap((member) => serverRowOf(member) ?? []).map(({ cid }) => cid);
+  const { entry, losses = [] } = catalogue.lastFailed(running) ?? {};
+  if (entry === undefined || (losses.length > 0 && acceptedMs >= entry.endMs)) return undefined;
+  return { path: entry.path, losses };
 }
 
 function sizeOf({ manifest, endMs }: ManifestEntry): NonNullable<BackupSample["last"]> {

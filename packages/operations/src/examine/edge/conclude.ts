@@ -30,7 +30,7 @@ export function conclude(
   { values, sources, isFollowed, ...evidence }: Evidence,
   isFull: boolean,
 ): Examination {
-  const { tables: tableSizes, rewrites: rewritten, identity: doubts, ...others } = values;
+  const { tables: tableSizes, rewrites: rewritten, identity: doubts, directories, restarts, ...others } = values;
   const { operations: work, northd: readings, chassis, limits, claims: contested, kubernetes, ...samples } = others;
   const { operations = [], leftovers } = work ?? {};
   const isChanging = operations.length > 0;
@@ -42,6 +42,8 @@ export function conclude(
     tableSizes,
     rewritten,
     doubts,
+    directories: isFollowed ? directories?.map(withoutReadOnly) : directories,
+    restartObstacles: restarts,
     sources: isFull ? sources : {},
   };
   const probes = probeSamples(evidence.probes);
@@ -66,6 +68,13 @@ export function conclude(
   const last = readings?.at(-1);
   const surroundings = { ...samples, chassis, northd: last && northdSample(last, notices), probes, sources };
   return { ...evidence, ...diagnose(verdict, notices, isChanging, last?.datapaths), notices, operations, surroundings };
+}
+
+/** A service that follows a site often runs in a sandbox, in which every mount is read-only. */
+function withoutReadOnly<Directory extends NonNullable<SourceValues["directories"]>[number]>(
+  directory: Directory,
+): Directory {
+  return { ...directory, warnings: directory.warnings.filter(({ code }) => code !== "READ_ONLY") };
 }
 
 type Results = Pick<Examination, "verdict" | "notices">;

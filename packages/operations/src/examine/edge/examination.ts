@@ -6,6 +6,7 @@ import type { UnderWay } from "../../execute/lock/edge/under-way.ts";
 import type { ContentResult } from "../../execute/probe/edge/content.ts";
 import type { ProbeResult } from "../../execute/probe/edge/write.ts";
 import type { SiteMemory } from "../../memory/edge/site-memory.ts";
+import type { Unchecked } from "../unchecked.ts";
 import type { LogErrors } from "@ovnha/cluster/internal";
 
 export interface ExamineOptions {
@@ -55,6 +56,8 @@ export interface Examination {
   readonly routineWarnings?: readonly LogErrors[];
   /** Only a full `examine` sets this. It has the changed settings only if there is a fault that they could explain. */
   readonly changes?: RecentChanges | undefined;
+  /** The evidence that could not be read from members that answered. Only a full `examine` sets this. */
+  readonly unchecked?: readonly Unchecked[];
   /** While there is one, change nothing. A single examination judges nothing around the databases then. */
   readonly operations: UnderWay[];
   readonly probes: (ProbeResult & { readonly database: string })[];

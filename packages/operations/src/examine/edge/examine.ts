@@ -6,6 +6,7 @@ import { DATABASE_OF, type Site, weightOf } from "@ovnha/cluster/internal/core";
 import { isObjection, askReading, findLogWarnings, reachOf, ServerNames } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
+import { findUnchecked } from "../unchecked.ts";
 import { mayComeFromSetting, readChanges, withSouthbound } from "./changes.ts";
 import { conclude, type Evidence } from "./conclude.ts";
 import type { Examination, ExamineOptions } from "./examination.ts";
@@ -102,7 +103,8 @@ export class Examiner implements Disposable {
         const evidence = await this.#gather(observation, tracked, begun);
         if (changes === undefined) return this.#conclude(evidence);
         const examination = await this.#concludeWithChanges(evidence, await changes);
-        return { ...examination, ...findLogWarnings(observation, examination, context.readings.at(-1)?.members) };
+        const warnings = findLogWarnings(observation, examination, context.readings.at(-1)?.members);
+        return { ...examination, ...warnings, unchecked: findUnchecked(observation) };
       }
       // With more samples, a reading at the start shows for how long a change has waited.
       if (number === 1 && samples > SAMPLES.usual && depth === "full") {

@@ -26,9 +26,11 @@ import { findClusterDoubts } from "../../memory/edge/identity.ts";
 import type { SiteMemory, Tracked } from "../../memory/edge/site-memory.ts";
 import { readBackups } from "./backups.ts";
 import { withDatapaths } from "./datapaths.ts";
+import { askDirectories } from "./directories.ts";
 import type { ExamineOptions } from "./examination.ts";
 import { type RowLookUps, withNamedRows } from "./named-rows.ts";
 import { recentObstacles } from "./obstacles.ts";
+import { askRestartObstacles } from "./restarts.ts";
 import { within } from "./source.ts";
 
 type Judged = Pick<NoticeFacts, "observation" | "verdict">;
@@ -42,6 +44,8 @@ export type SourceValues = Pick<NoticeFacts, "chassis" | "backups" | "limits" | 
   readonly claims?: NoticeFacts["contested"];
   readonly tables?: NoticeFacts["tableSizes"];
   readonly rewrites?: NoticeFacts["rewritten"];
+  readonly directories?: NoticeFacts["directories"];
+  readonly restarts?: NoticeFacts["restartObstacles"];
 };
 
 /** What the sources of one site share, also between examinations. */
@@ -177,6 +181,19 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
       context.earlier = judged.observation;
       return readContested(reach, earlier, judged.observation);
     },
+  },
+  directories: {
+    everyMs: 300_000,
+    isAdvisory: true,
+    ask({ reach }) {
+      const finish = askDirectories(reach);
+      return ({ observation }) => finish(observation);
+    },
+  },
+  restarts: {
+    everyMs: 300_000,
+    isAdvisory: true,
+    ask: ({ reach }) => askRestartObstacles(reach),
   },
   certificates: {
     everyMs: 300_000,

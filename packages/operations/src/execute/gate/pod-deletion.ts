@@ -20,8 +20,10 @@ type Pod = z.infer<typeof pod>;
 /** The hook of the charts from before 2025, which only stops the server. Newer ones have none. */
 const HARMLESS_HOOK = JSON.stringify({ exec: { command: ["/tmp/ovsdb-server.sh", "stop"] } });
 
-/** Returns one sentence for each danger. `listed`: the pods, as `kubectl get` prints them. */
-export function whyNotDeleted(members: readonly SiteMember[], listed: readonly unknown[]): string[] {
+export type PodDanger = { readonly danger: Danger; readonly text: string };
+
+/** Returns each danger with a sentence. `listed`: the pods, as `kubectl get` prints them. */
+export function whyNotDeleted(members: readonly SiteMember[], listed: readonly unknown[]): PodDanger[] {
   const pods = listed.flatMap((each) => pod.safeParse(each).data ?? []);
   const podOf = ({ tools }: SiteMember): Pod | undefined =>
     pods.find(({ metadata }) => tools.kind === "pod" && metadata.name === tools.pod);
@@ -38,9 +40,9 @@ export function whyNotDeleted(members: readonly SiteMember[], listed: readonly u
     if (isOn("hostPath", controlSocket, own, member) && members.some(isBeside)) dangers.push("node");
     return dangers;
   };
-  return Object.entries(DANGERS).flatMap(([danger, text]) => {
-    const names = members.filter((member) => dangersOf(member).some((each) => each === danger)).map(({ name }) => name);
-    return names.length === 0 ? [] : [`${names.join(", ")}: ${text}`];
+  return (Object.keys(DANGERS) as Danger[]).flatMap((danger) => {
+    const names = members.filter((member) => dangersOf(member).includes(danger)).map(({ name }) => name);
+    return names.length === 0 ? [] : [{ danger, text: `${names.join(", ")}: ${DANGERS[danger]}` }];
   });
 }
 

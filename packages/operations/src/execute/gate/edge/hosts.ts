@@ -24,7 +24,7 @@ import { EARLY_CONVERSION } from "../../../survey/accepted-warnings.ts";
 import type { Places } from "../../../survey/edge/places.ts";
 import { readStarts } from "../../lock/edge/starts.ts";
 import type { GateReason } from "../gate.ts";
-import { whyNotDeleted } from "../pod-deletion.ts";
+import { type PodDanger, whyNotDeleted } from "../pod-deletion.ts";
 import { unreadyPods } from "../../../survey/edge/pods.ts";
 import { storesDatabase } from "../../../survey/relays.ts";
 
@@ -55,19 +55,20 @@ export async function reasonsAtHosts(
 
 /** Returns what in the specs of the pods keeps the gate shut for every member, as blockers for a plan that restarts one. */
 export async function podDangers(site: Site): Promise<{ code: "CANNOT_COME_BACK"; text: string }[]> {
-  const { members, profile } = site;
   const rejection = await centralPodRejection(site);
   if (rejection !== undefined) {
     const text = `a deleted ovn-central pod would not be recreated, because the API server rejects new ones: ${rejection}`;
     return [{ code: "CANNOT_COME_BACK", text: withRemedy({ text, remedy: REJECTION_REMEDY }) }];
   }
+  const dangers = await dangersOfPods(site).catch((error: Error) => [{ text: error.message }]);
+  return dangers.map(({ text }) => ({ code: "CANNOT_COME_BACK", text }));
+}
+
+/** Returns what deleting a pod would endanger, on a platform whose pods can only be restarted. @throws if the pods cannot be listed */
+export async function dangersOfPods({ members, profile }: Site, signal?: AbortSignal): Promise<PodDanger[]> {
   if (profile.pods?.onlyRestarts !== true) return [];
   const [at = {}] = members.flatMap(({ tools }) => (tools.kind === "pod" ? [tools] : []));
-  const texts = await kubectlGet(at, ["pods", `--selector=${profile.pods.selector}`]).then(
-    (pods) => whyNotDeleted(members, pods),
-    (error: Error) => [error.message],
-  );
-  return texts.map((text) => ({ code: "CANNOT_COME_BACK", text }));
+  return whyNotDeleted(members, await kubectlGet(at, ["pods", `--selector=${profile.pods.selector}`], signal));
 }
 
 async function conversionAtStart(

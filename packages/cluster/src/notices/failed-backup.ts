@@ -1,0 +1,44 @@
+/** A backup that `ovnha backup take` or `ovnha backup verify` has refused to mark as good. */
+import { advised, ovnha } from "../advice/advice.ts";
+import type { NoticeDefinition } from "./types.ts";
+
+const PROBLEMS_SHOWN_MAX = 5;
+
+export const backupFailed: NoticeDefinition = {
+  code: "backup-failed",
+  severity: "warning",
+  title: "the newest backup has failed verification",
+  explanation:
+    "The backup is damaged, or lacks many rows of the last good one. Such rows were deleted from the running database, by mistake or on purpose.",
+  ...advised({ text: "Check the backup disk, and run {command}.", command: ovnha("backup take") }),
+  command: ["ovnha", "backup", "take"],
+  check({ backups = [], doubts = [] }) {
+    // A notice about the database's identity has the same cause, and a better remedy.
+    const failed = backups.flatMap(({ database, failed }) =>
+      failed === undefined || doubts.some((doubt) => doubt.database === database) ? [] : [{ ...failed, database }],
+    );
+    const sentences = failed.map(({ database, path, losses }) =>
+      losses.length === 0
+        ? `The newest backup of ${database} is damaged. It is ${path}.`
+        : `The newest backup of ${database} has lost rows, and failed verification. In ${path}, ${losses.slice(0, PROBLEMS_SHOWN_MAX).join("; ")}.`,
+    );
+    if (sentences.length === 0) return undefined;
+    const shrunk = failed.find(({ losses }) => losses.length > 0);
+    if (shrunk === undefined) return { text: sentences.join(" ") };
+    return {
+      text: sentences.join(" "),
+      ...advised([
+        "If a client deleted the rows by mistake, stop that client.",
+        {
+          text: "Then restore them with {command}, and take a new backup.",
+          command: ovnha("undelete", "--since", "TIME", "--until", "TIME"),
+        },
+        {
+          text: "If they were deleted on purpose, run {command}.",
+          command: ovnha("backup verify", shrunk.path, "--accept", "rows-lost"),
+        },
+      ]),
+      command: [],
+    };
+  },
+};

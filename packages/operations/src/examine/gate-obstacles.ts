@@ -1,0 +1,29 @@
+/** The reasons for which `ovnha gate` stays shut for a healthy database. */
+import type { Expected, NoticeFacts } from "@ovnha/cluster/core";
+import { releaseOf } from "@ovnha/cluster/internal";
+import { gate, type GateReasonCode } from "../execute/gate/gate.ts";
+
+export type RestartObstacles = NonNullable<NoticeFacts["restartObstacles"]>;
+
+/** What a notice adds to each reason. The others have findings of their own, or end by themselves. */
+const ADDITIONS: Partial<Record<GateReasonCode, string>> = {
+  MIXED_RELEASES: "",
+  UNEXPECTED_SIZE: ". List exactly the cluster's members in the site file",
+};
+
+/** Asks the gate, but only if the members' versions or their number give it something to object to. */
+export function gateObstacles(
+  { observation, verdict }: Pick<NoticeFacts, "observation" | "verdict">,
+  expected: Expected | undefined,
+): RestartObstacles {
+  const healthy = verdict.databases.filter(({ health }) => health === "ok");
+  const databases = observation.databases.filter(({ database, members }) => {
+    const { quorum } = healthy.find((one) => one.database === database) ?? {};
+    const releases = new Set(members.flatMap((seen) => releaseOf(seen) ?? []));
+    return quorum !== undefined && (releases.size > 1 || quorum.configured !== members.length);
+  });
+  if (databases.length === 0) return [];
+  return gate({ ...observation, databases }, { expected }).reasons.flatMap(({ code, database, text }) =>
+    ADDITIONS[code] === undefined ? [] : [{ text: `In ${database}, ${text}${ADDITIONS[code]}`, losesData: false }],
+  );
+}
