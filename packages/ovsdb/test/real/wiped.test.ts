@@ -178,7 +178,12 @@ describe.skipIf(realOvs() === "skip").concurrent("a new cluster", () => {
       for (const name of names) await nbctl(north.remote, "--wait=sb", "ls-add", name);
       await nbctl(north.remote, "--wait=sb", "sync");
     };
+    // OVN 26.03 assigns many of the same tunnel keys again, unless switches were deleted. The client accepts such a refill.
+    const deleted = NAMES.map((name) => `deleted_${name}`);
+    await addSwitches(north.remote, deleted);
     await refill(NAMES);
+    await nbctl(north.remote, ...deleted.flatMap((name) => ["--", "ls-del", name]));
+    await refill([]);
     await using db = await openDatabase("OVN_Southbound", { remote: south.remote, backoff: BACKOFF });
     const datapaths = (await db.replicate({ Datapath_Binding: true })).table("Datapath_Binding");
     const uuids = (): string[] => [...datapaths].map(({ _uuid }) => _uuid);

@@ -31,6 +31,7 @@ async function southboundAfter(nb: string, sb: string): Promise<Record<string, s
     runCommand("ovn-nbctl", [`--db=${nb}`, ...words.split(" ")], 60_000);
   // ovn-northd would draw these at random.
   await nbctl("set NB_Global . options:mac_prefix=0a:00:00 options:svc_monitor_mac=0a:00:00:00:ff:ff");
+  await nbctl("set NB_Global . options:svc_monitor_mac_dst=0a:00:00:00:ff:fe");
   const args = [`--ovnnb-db=${nb}`, `--ovnsb-db=${sb}`, `--unixctl=${folder}/ctl`];
   const northd = startProcess("ovn-northd", args, join(folder, "output"));
   const exited = once(northd, "exit");
