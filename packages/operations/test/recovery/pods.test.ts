@@ -65,6 +65,13 @@ test("a pod with a corrupt file gives the other database its vote only after the
   expect(plan.questions.map(({ remedy }) => remedy)).toContain("run the recovery again when this one has finished");
 });
 
+test("with --db, a corrupt file of the other database still keeps its pod down", () => {
+  const observation = observed(off(NB).with("wiped", 2), off(SB).with("damaged", 3));
+  const plan = planRecovery(site, { observation, hosts: { ...hostsOf(site, observation), databases: ["nb"] } }, {});
+  expect(plan.steps.filter(({ id }) => id.startsWith("elect."))).toEqual([]);
+  expect(plan.questions.map(({ remedy }) => remedy)).toContain("run the command without --db");
+});
+
 test.each([
   ["each lacks the vote of the other's corrupt pod", off(NB).with("damaged", 2), off(SB).with("damaged", 3)],
   ["one has two corrupt files", off(NB), off(SB).with("damaged", 2, 3)],

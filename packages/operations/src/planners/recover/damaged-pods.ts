@@ -17,9 +17,12 @@ export function isStuckOnDamagedPods(site: Site, decisions: readonly Decision[],
   return missingVoters(site, decisions, decision).some(({ name }) => !rejoining.includes(name));
 }
 
-/** Leaves a database to the next run if its election needs a damaged pod, and otherwise leaves out the starts that would fail. */
-export function fitDamagedPods(site: Site, decisions: readonly Decision[]): Decision[] {
-  const corrupt = damagedServers(decisions).filter(({ file }) => file?.isTorn !== true);
+/**
+ * Leaves a database to the next run if its election needs a damaged pod, and otherwise leaves out the starts that would fail.
+ * `all` includes the database that the operator has not selected, because its file stops a pod just the same.
+ */
+export function fitDamagedPods(site: Site, decisions: readonly Decision[], all: readonly Decision[]): Decision[] {
+  const corrupt = damagedServers(all).filter(({ file }) => file?.isTorn !== true);
   const renewed = decisions.flatMap((decision) =>
     isRebuilt(decision) ? decision.outcome.members : changesOf(decision).rejoins.map(({ server }) => server),
   );
@@ -27,8 +30,11 @@ export function fitDamagedPods(site: Site, decisions: readonly Decision[]): Deci
   function outcomeOf(decision: Decision): Outcome {
     const { outcome } = decision;
     if (outcome.kind !== "repair") return outcome;
-    const missing = missingVoters(site, decisions, decision);
-    if (missing.length > 0) return { kind: "needs-operator", questions: [...outcome.questions, afterRejoin(missing)] };
+    const missing = missingVoters(site, all, decision);
+    if (missing.length > 0) {
+      const question = afterRejoin(missing, decisions.length === all.length);
+      return { kind: "needs-operator", questions: [...outcome.questions, question] };
+    }
     const blocking = corrupt.filter((server) => isInPod(site, decision, server));
     const canStart = ({ name }: Server): boolean => !blocking.some((server) => server.name === name);
     const staysDown = blocking.filter((server) => !renewed.includes(server)).map(({ name }) => name);
@@ -59,10 +65,10 @@ function missingVoters(site: Site, decisions: readonly Decision[], decision: Dec
   return neededForElection(decision, blocked);
 }
 
-function afterRejoin(servers: readonly Server[]): PlanFinding {
+function afterRejoin(servers: readonly Server[], isOtherSelected: boolean): PlanFinding {
   return {
     code: "NOT_HEALTHY",
     text: `the election needs ${namesOf(servers)}, whose pod cannot start until the other database has a new file there`,
-    remedy: "run the recovery again when this one has finished",
+    remedy: isOtherSelected ? "run the recovery again when this one has finished" : "run the command without --db",
   };
 }

@@ -42,7 +42,7 @@ export function decide(
   const separate = withAnswers(diagnoses, decideEach(site, diagnoses, observation.endedMs));
   // 4. Apply the rules between the databases.
   const ordered = orderDatabases(separate, evidence, only);
-  return unlessSelfManaged(site, unlessPodsRejected(site, fitPods(site, fitDamagedPods(site, ordered))));
+  return unlessSelfManaged(site, unlessPodsRejected(site, fitPods(site, fitDamagedPods(site, ordered, separate))));
 }
 
 /** Returns the outcome for one database on its own. The first condition that holds decides. */
