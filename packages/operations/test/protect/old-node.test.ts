@@ -11,3 +11,11 @@ test("the check names Node.js, unless the host has the single executable", () =>
   expect(unitStatus(downgraded, KEEPER)).toMatchObject({ state: "failing", text: expect.stringContaining("Node.js") });
   expect(unitStatus({ ...downgraded, hasBinary: true }, KEEPER)?.state).toBe("working");
 });
+
+test("services of an older ovnha that run on an early Node.js 26 are working", () => {
+  const [host = expect.unreachable()] = factsOf().hosts;
+  const own = Object.fromEntries(KEEPER.files.map((name) => [name, ""]));
+  const early = { ...host, own, enabled: KEEPER.units, active: KEEPER.units, node: "v26.3.0" };
+  expect(unitStatus(early, KEEPER)?.state).toBe("working");
+  expect(unitStatus({ ...early, active: [] }, KEEPER)?.text).toContain("Node.js 26.15");
+});

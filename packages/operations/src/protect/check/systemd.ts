@@ -49,12 +49,14 @@ export function unitStatus(host: ProtectedHost, set: UnitSet): Status | undefine
   ];
   const isEnabled = set.units.every((unit) => host.enabled.includes(unit));
   if (!isEnabled && !runs(host, set) && !set.files.every((name) => written.includes(name))) return undefined;
-  if (host.isRoot && set.files.some((name) => name in host.own) && !hasRuntime(host))
+  const failed = set.files.find((name) => host.failed.includes(name));
+  // The services of ovnha 0.6 run on every Node.js 26.
+  const oldestNode = runs(host, set) && failed === undefined ? "26" : undefined;
+  if (host.isRoot && set.files.some((name) => name in host.own) && !hasRuntime(host, oldestNode))
     return failing(`${units} cannot start on ${place}, because it needs Node.js 26.15 or newer. Install that there.`);
   const enable = `as root on that host:\nsystemctl enable --now ${units}`;
   if (!runs(host, set)) return failing(`${units} is not running on ${place}. To start it, run ${enable}`);
   if (!isEnabled) return failing(`${units} would not start after a reboot of ${place}. Run ${enable}`);
-  const failed = set.files.find((name) => host.failed.includes(name));
   if (failed === undefined) return working();
   return failing(
     `The last run of ${failed} on ${place} failed. Read its log, and then run:\nsystemctl start ${failed}`,
