@@ -1,7 +1,7 @@
 /** If another command sends the reader to `ovnha doctor`, then `doctor` names the cause. */
 import { assess, type Observation, track } from "../../packages/cluster/src/core.ts";
 import { FINDINGS, noticesOf } from "../../packages/cluster/src/internal-core.ts";
-import { NOTICES } from "../../packages/cluster/src/internal.ts";
+import { NOTICES, parseSite } from "../../packages/cluster/src/internal.ts";
 import type { ProtectionCheck } from "../../packages/operations/src/index.ts";
 import { gate, gateObstacles } from "../../packages/operations/src/internal.ts";
 import { AT_MS, SampleCluster } from "../../packages/testkit/src/sample-cluster.ts";
@@ -9,6 +9,7 @@ import { expect, test } from "vitest";
 import { CASES } from "../../packages/cluster/test/findings/cases.ts";
 import { withReleases } from "../../packages/cluster/test/findings/start-cases.ts";
 import { needsDoctor } from "../../packages/cli/src/cluster/gate.ts";
+import { printUnchecked } from "../../packages/cli/src/report/unchecked.ts";
 import { printProtection } from "../../packages/cli/src/report/unprotected.ts";
 import { fakeTerminal } from "../../packages/cli/test/support/terminal.ts";
 import { type Counterpart, OF_BACKUP, OF_CHECK_DIRS, OF_GATE } from "./refusals.ts";
@@ -61,6 +62,46 @@ test("doctor repeats the gate's objection to followers of different versions", (
   const { text = "missing" } = gate(observation).reasons.find(({ code }) => code === "MIXED_RELEASES") ?? {};
   expect(gateObstacles({ observation, verdict: assess(observation) }, undefined)).toMatchObject([
     { text: expect.stringContaining(text) },
+  ]);
+});
+
+test("a missing backup does not hide why the gate is shut", () => {
+  const built = new SampleCluster(3);
+  built.members.pop();
+  const observation = built.observation();
+  const judged = { observation, verdict: assess(observation) };
+  const backups = [{ database: "OVN_Northbound", ageMaxMs: 86_400_000, last: undefined, earlier: [] }];
+  const restartObstacles = gateObstacles(judged, undefined);
+  expect(noticesOf({ ...judged, backups, restartObstacles, duration: String })).toMatchObject([
+    { code: "backup-stale", severity: "warning" },
+    { code: "restart-unsafe" },
+  ]);
+});
+
+test("doctor repeats the gate's objection to two quick exits, which are no crash loop yet", () => {
+  const observation = new SampleCluster(3).observation();
+  const logText = [30_000, 20_000, 10_000]
+    .map((agoMs) => `${new Date(AT_MS - agoMs).toISOString()}|00001|vlog|INFO|opened log file /var/log/nb.log\n`)
+    .join("");
+  Object.assign(observation.databases[0]?.members[1] ?? {}, { logText });
+  const { text = "missing" } = gate(observation).reasons.find(({ code }) => code === "CRASHING") ?? {};
+  expect(gateObstacles({ observation, verdict: assess(observation) }, undefined)).toMatchObject([
+    { text: expect.stringContaining(text) },
+  ]);
+});
+
+test("doctor names the commands whose checks it has skipped", () => {
+  const printed = (profile: string, access: object, state: "working" | "not-set-up"): string => {
+    const site = parseSite(JSON.stringify({ profile, members: [{ name: "m1", address: "10.0.0.1", ...access }] }), "s");
+    const terminal = fakeTerminal({ columns: 500 });
+    printUnchecked(terminal, site, { protection: { parts: [{ name: "keeper", state, text: "" }] } }, {});
+    return terminal.text();
+  };
+  expect(printed("debian", { ssh: "m1" }, "not-set-up")).toBe("");
+  expect(printed("kube-ovn", { pod: { pod: "ovn-central-0" } }, "working").match(/`ovnha [^`]+`/g)).toEqual([
+    "`ovnha backup check-dirs --no-remember`",
+    "`ovnha gate`",
+    "`ovnha protect --check`",
   ]);
 });
 

@@ -60,23 +60,23 @@ export const OF_GATE: Readonly<Record<Exclude<GateVerdict["reasons"][number]["co
   MIXED_RELEASES: ["restart-unsafe"],
   EARLY_CONVERSION: ["schema-mismatch"],
   NO_STATUS: ["control-silent"],
-  CRASHING: ["crash-loop"],
+  CRASHING: ["crash-loop", "restart-unsafe"],
   LOCKED: ["plan-unfinished"],
   NOT_SETTLED: PASSING,
   NOT_CAUGHT_UP: PASSING,
   NOT_COMMITTED: PASSING,
   TOO_OLD: PASSING,
   NOT_ASKED: { onlyThere: "it is about a server that the site file leaves out" },
-  PODS_NOT_READY: { onlyThere: "it is about the workloads on the node that was restarted last" },
+  PODS_NOT_READY: { onlyThere: "it needs all pods of a node, so doctor lists it as not checked" },
 };
 
 const OF_GUARD = { onlyThere: "it is about the guard's own identity file, which `protect --check` examines" };
 
 export const OF_CHECK_DIRS: Readonly<Record<CheckCode, Counterpart>> = {
-  MISSING: ["file-missing", "file-not-open"],
+  MISSING: ["file-missing", "file-not-open", "directory-unfit"],
   NOT_A_FOLDER: ["file-missing", "file-unreadable"],
   UNREADABLE: ["file-unreadable"],
-  VOLATILE: ["storage-volatile"],
+  VOLATILE: ["storage-volatile", "directory-unfit"],
   READ_ONLY: ["directory-unfit"],
   NETWORK: ["directory-unfit"],
   OWNER: ["directory-unfit"],
@@ -88,9 +88,9 @@ export const OF_CHECK_DIRS: Readonly<Record<CheckCode, Counterpart>> = {
   WIPED: ["file-missing", "guard-blocked"],
   IDENTITY_CHANGED: ["identity-changed", "cluster-id-mismatch", "address-changed", "guard-blocked"],
   WENT_BACK: ["state-went-backwards", "guard-blocked"],
-  EXPECTED_FILE: { onlyThere: "it is about the CNI configuration, which is not among the databases' files" },
+  EXPECTED_FILE: ["directory-unfit"],
   ADMITTED: { onlyThere: "it repeats an operator's decision" },
-  IDENTITY_INSIDE: OF_GUARD,
+  IDENTITY_INSIDE: ["directory-unfit"],
   IDENTITY_UNKNOWN: OF_GUARD,
   NOT_REMEMBERED: OF_GUARD,
 };

@@ -36,7 +36,9 @@ export { findRowLoss } from "./catalogue/row-loss.ts";
 export { SiteCatalogue } from "./catalogue/site-catalogue.ts";
 export { addressesIn, type BackupStore, listedStore, readStores } from "./catalogue/store.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";
-export { checkDirectoryInUse } from "./directories/edge/in-use.ts";
+export { checkDirectoriesInUse, type DirectoryInUse } from "./directories/edge/in-use.ts";
+export { placesOf } from "./directories/places.ts";
+export { checkIdentityPath } from "./directories/verdict.ts";
 export { findRamFileSystem, isScratchDirectory, ramWarnings } from "./directories/edge/ram.ts";
 export {
   compareIdentity,

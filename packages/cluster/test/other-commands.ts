@@ -2,8 +2,10 @@
 import { AT_MS } from "@ovnha/testkit/sample-cluster";
 import type { NoticeFacts } from "../src/core.ts";
 
-const directoryWith = (code: string) => ({
-  directories: [{ member: "m0", path: "/db", warnings: [{ code, message: "/db is unfit", remedy: "fix it" }] }],
+const directoryWith = (code: string, blocksWrites = false) => ({
+  directories: [
+    { member: "m0", path: "/db", blocksWrites, warnings: [{ code, message: "/db is unfit", remedy: "fix it" }] },
+  ],
 });
 
 const last = { atMs: AT_MS, rows: 1, durableRows: 1, bytes: 1 };
@@ -13,7 +15,8 @@ export const FAULTS_OF_OTHER_COMMANDS: readonly [string, Partial<NoticeFacts>][]
   ["warning backup-failed", { backups: [{ ...backup, failed: { path: "/b/nb.db", losses: [] } }] }],
   ["warning storage-volatile", { directories: [{ member: "m0", path: "/db", volatileType: "tmpfs", warnings: [] }] }],
   ["info directory-unfit", directoryWith("MODE")],
-  ["warning directory-unfit", directoryWith("READ_ONLY")],
+  ["info directory-unfit", directoryWith("READ_ONLY")],
+  ["warning directory-unfit", directoryWith("READ_ONLY", true)],
   ["info restart-unsafe", { restartObstacles: [{ text: "the versions differ", losesData: false }] }],
   ["warning restart-unsafe", { restartObstacles: [{ text: "no volume", losesData: true }] }],
 ];

@@ -10,6 +10,8 @@ export interface Mount {
   readonly type: string;
   readonly source: string;
   readonly readOnly: boolean;
+  /** The file system itself is read-only, as after a disk error. In a sandbox or a container, only the mount is. */
+  readonly isFileSystemReadOnly?: true;
   /** Where an overlay stores its changes. In a container, this is a path of the host. */
   readonly upperDirectory?: string | undefined;
 }
@@ -70,6 +72,7 @@ export function parseMounts(text: string): Mount[] {
     const [type, source, superOptions] = after?.split(" ") ?? [];
     if (mountPoint === undefined || root === undefined || options === undefined || type === undefined) continue;
     const upperDirectory = /(?:^|,)upperdir=([^,]+)/.exec(superOptions ?? "")?.[1];
+    const isFileSystemReadOnly = (superOptions ?? "").split(",").includes("ro");
     mounts.push({
       id: Number(id),
       parentId: Number(parentId),
@@ -77,7 +80,8 @@ export function parseMounts(text: string): Mount[] {
       root: unescapeOctal(root),
       type,
       source: unescapeOctal(source ?? ""),
-      readOnly: options.split(",").includes("ro") || (superOptions ?? "").split(",").includes("ro"),
+      readOnly: options.split(",").includes("ro") || isFileSystemReadOnly,
+      ...(isFileSystemReadOnly && { isFileSystemReadOnly }),
       ...(upperDirectory !== undefined && { upperDirectory: unescapeOctal(upperDirectory) }),
     });
   }

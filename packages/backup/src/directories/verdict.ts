@@ -23,6 +23,8 @@ export type DirectoryFacts =
       readonly realPath: string;
       readonly uid: number;
       readonly gid: number;
+      /** The owner of a database file in it. */
+      readonly fileUid?: number | undefined;
       /** Undefined: the system has no name for the id. */
       readonly user?: string | undefined;
       readonly group?: string | undefined;
@@ -176,7 +178,9 @@ export function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasD
   const find = (...args: Parameters<typeof one>): unknown => findings.push(one(...args));
   checkMount(rule, directory, hasDatabase ? "warn" : severity, find);
   const { owner } = rule;
-  if (owner !== undefined && !owns(owner.user, directory.user, directory.uid))
+  // A server that runs as the owner of its files could not compact them in a directory of root.
+  const isServersOwn = owner?.user === "root" && directory.fileUid === directory.uid;
+  if (owner !== undefined && !isServersOwn && !owns(owner.user, directory.user, directory.uid))
     find(
       "OWNER",
       "warn",
@@ -246,19 +250,18 @@ function owns(wanted: string, user: string | undefined, uid: number): boolean {
   return /^\d+$/.test(wanted) ? Number(wanted) === uid : user === undefined || user === wanted;
 }
 
+/** Warns of an identity file in the directory of one of these database files. */
+export function checkIdentityPath(path: string | undefined, files: readonly string[]): CheckFinding[] {
+  if (path === undefined || !files.some((file) => sameFolder(file, path))) return [];
+  const message = `the identity file ${path} is in a database directory, so it would be wiped together with the databases`;
+  const remedy = "keep the identity file on another file system";
+  return [{ code: "IDENTITY_INSIDE", severity: "warn", path, message, remedy }];
+}
+
 function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
   const findings: CheckFinding[] = [];
   const { remembered, identityPath, identityError } = facts;
-  const watched = facts.files.map(pathOf);
-  const inside = identityPath === undefined ? undefined : watched.find((path) => sameFolder(path, identityPath));
-  if (inside !== undefined && identityPath !== undefined)
-    findings.push({
-      code: "IDENTITY_INSIDE",
-      severity: "warn",
-      path: identityPath,
-      message: `the identity file ${identityPath} is in a database directory, so it would be wiped together with the databases`,
-      remedy: "keep the identity file on another file system",
-    });
+  findings.push(...checkIdentityPath(identityPath, facts.files.map(pathOf)));
   if (identityPath !== undefined && facts.identityInRam !== undefined)
     findings.push({
       code: "VOLATILE",

@@ -144,7 +144,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     const others = notices.filter((notice) => notice !== rejected);
     const shownOthers = noticesBefore({ ...report, notices: others }, conclusion);
     printNotices(terminal, endsWithRecovery ? shownOthers.map(shortenNotice) : shownOthers);
-    if (!isCalm) printUnchecked(terminal, site, examined);
+    if (!isCalm) printUnchecked(terminal, site, examined, flags);
     printTasks(terminal, tasks, { ...flags, accept: [] });
     if (outage !== undefined)
       printSummary(terminal, outage, {
@@ -156,7 +156,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       });
     const scope = examined.unchecked?.length ? "in what ovnha can see " : "";
     printLastLines(terminal, report, conclusion, `${scope}(checked ${count(samples, "time")}).`);
-    if (isCalm) printUnchecked(terminal, site, examined);
+    if (isCalm) printUnchecked(terminal, site, { ...examined, protection }, flags);
     printCommandAfterTasks(terminal, tasks, { ...flags, accept: [] });
     if (protection !== undefined) printProtection(terminal, protection, notices, flags);
   }

@@ -31,7 +31,7 @@ export const NOTICES: readonly NoticeDefinition[] = [
   ...UPKEEP_NOTICES,
 ];
 
-const CALM: readonly string[] = ["ok", "not-applicable", "info"];
+const HEALTHY: readonly string[] = ["ok", "not-applicable"];
 
 function worstFirst(notices: readonly FoundNotice[]): FoundNotice[] {
   return notices.toSorted((first, second) => compareSeverity(first.severity, second.severity));
@@ -77,10 +77,7 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   const doubts = found(IDENTITY_NOTICES, facts);
   // Another backup of a database that has lost its data would not help.
   const backups = doubts[0]?.severity === "critical" ? undefined : facts.backups;
-  const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], {
-    ...facts,
-    backups,
-  });
+  const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], { ...facts, backups });
   const obstacles = found([...KUBERNETES_NOTICES, planUnfinished, ...MASTER_NOTICES], facts);
   const current = [
     ...obstacles,
@@ -90,8 +87,9 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
     ...others,
     ...found(CHANGE_NOTICES, facts),
   ];
-  // During a fault, mere information about a future restart would only come between the reader and the remedy.
-  const isCalm = [facts.verdict.health, ...current.map(({ severity }) => severity)].every((one) => CALM.includes(one));
+  // During a fault, mere information about a future restart would only come between the reader and the remedy. A warning such as
+  // a missing backup can last for months, so it must not hide why the gate is shut.
+  const isCalm = HEALTHY.includes(facts.verdict.health) && current.every(({ severity }) => severity !== "critical");
   const ofRestarts = found(RESTART_NOTICES, facts).filter(({ severity }) => isCalm || severity !== "info");
   return worstFirst([...current, ...ofRestarts]);
 }

@@ -29,23 +29,25 @@ const storageVolatile: NoticeDefinition = {
 const directoryUnfit: NoticeDefinition = {
   code: "directory-unfit",
   severity: "info",
-  title: "a database directory does not pass the directory check",
+  title: "a member's directory does not pass the directory check",
   explanation:
-    "`ovnha backup check-dirs` warns about the directory's owner, mode, free space or file system. The severity rises to warning if the directory is read-only.",
+    "`ovnha backup check-dirs` warns about the directory's owner, mode, free space, file system or content. The severity rises to warning if the file system of a database is read-only.",
   remedy: "Run the directory check for the member, and follow its remedies.",
   command: ["ovnha", "backup", "check-dirs", "--no-remember", "MEMBER"],
   check({ directories = [] }) {
-    const warnings = directories.flatMap(({ member, warnings }) => warnings.map((warning) => ({ ...warning, member })));
+    const warnings = directories.flatMap(({ member, path, warnings }) =>
+      warnings.map((warning) => ({ ...warning, member, path })),
+    );
     if (warnings[0] === undefined) return undefined;
     // The members are usually set up alike, so one example of each problem is enough.
-    const kinds = [...groupBy(warnings, ({ code }) => code).values()];
+    const kinds = [...groupBy(warnings, ({ code, path }) => `${code} ${path}`).values()];
     const sentences = kinds.map(([first, ...others]) => {
       const alike = [...new Set(others.map(({ member }) => member))].filter((name) => name !== first.member);
       return `On ${first.member}, ${first.message}${alike.length === 0 ? "" : ` (likewise on ${alike.join(", ")})`}.`;
     });
     return {
       text: sentences.join(" "),
-      severity: warnings.some(({ code }) => code === "READ_ONLY") ? "warning" : "info",
+      severity: directories.some(({ blocksWrites }) => blocksWrites) ? "warning" : "info",
       command: ["ovnha", "backup", "check-dirs", "--no-remember", warnings[0].member],
     };
   },
@@ -54,16 +56,16 @@ const directoryUnfit: NoticeDefinition = {
 const restartUnsafe: NoticeDefinition = {
   code: "restart-unsafe",
   severity: "info",
-  title: "the databases work, but a restart would be unsafe",
+  title: "the databases work, but the gate would not allow a restart",
   explanation:
-    "`ovnha gate` stays shut because of the members' versions or pods, or because the site file does not list exactly the cluster's members. The severity rises to warning if a new pod would start without its database file.",
-  remedy: "Check the gate before you restart any member.",
+    "`ovnha gate` stays shut because of the members' versions, pods or recent exits, or because the site file does not list exactly the cluster's members. The severity rises to warning if a new pod would start without its database file.",
+  remedy: "Resolve this before you restart any member. Then check that the gate is open.",
   command: ["ovnha", "gate"],
   check: ({ restartObstacles = [] }) =>
     restartObstacles.length === 0
       ? undefined
       : {
-          text: `A restart would be unsafe. ${restartObstacles.map(({ text }) => `${text}.`).join(" ")}`,
+          text: `The gate would not allow a restart. ${restartObstacles.map(({ text }) => `${text}.`).join(" ")}`,
           severity: restartObstacles.some(({ losesData }) => losesData) ? "warning" : "info",
         },
 };

@@ -145,12 +145,14 @@ export type ClusterDoubt = {
   readonly lacksKeys?: boolean | undefined;
 };
 
-/** The directory of a member's database files. */
-type DatabaseDirectory = {
+/** One of a member's directories. */
+type MemberDirectory = {
   readonly member: string;
   readonly path: string;
-  /** The type of its file system, if a reboot or a new container empties that. */
+  /** The type of its file system, if a reboot or a new container would erase a database file in it. */
   readonly volatileType?: string | undefined;
+  /** It has a database file, and its file system is read-only for every process. */
+  readonly blocksWrites?: boolean | undefined;
   /** The other findings of the directory check. */
   readonly warnings: readonly { readonly code: string; readonly message: string; readonly remedy: string }[];
 };
@@ -171,7 +173,7 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly kubernetes?: RepairObstacles | undefined;
   readonly doubts?: readonly ClusterDoubt[] | undefined;
   readonly leftovers?: Leftovers | undefined;
-  readonly directories?: readonly DatabaseDirectory[] | undefined;
+  readonly directories?: readonly MemberDirectory[] | undefined;
   /** The gate's reasons that no finding shows. `losesData`: the member would come back without its file. */
   readonly restartObstacles?: readonly { readonly text: string; readonly losesData: boolean }[] | undefined;
   /** The databases whose members have different content. */

@@ -4,13 +4,7 @@ import { dirname, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Site, SiteMember } from "@ovnha/cluster";
 import { hostRunners } from "@ovnha/cluster/internal";
-import {
-  type DatabaseKey,
-  type DatabaseLayout,
-  type DirectoryRule,
-  folderOf,
-  runnerAt,
-} from "@ovnha/cluster/internal/core";
+import { type DatabaseKey, folderOf, runnerAt } from "@ovnha/cluster/internal/core";
 import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { replaceFile } from "@ovnha/client/util/edge/files";
@@ -18,6 +12,7 @@ import { needsAdmission, withAdmission, withoutIds } from "../admission.ts";
 import { blockingVerdict } from "../guard-verdict.ts";
 import { formatRemembered, IDENTITY_PATH, type Remembered, type RememberedFile } from "../identity.ts";
 import { parseMounts } from "../mounts.ts";
+import { type Places, placesOf } from "../places.ts";
 import { type CheckFacts, type CheckFinding, type CheckVerdict, type DatabaseFacts, checkFolders } from "../verdict.ts";
 import { readAdmission, useAdmission } from "./admission.ts";
 import { type Inspector, localInspector, remoteInspector } from "./inspector.ts";
@@ -238,50 +233,6 @@ function memberOf(
 
 function isLocal(runner: Runner): boolean {
   return runner.name === "local";
-}
-
-type Places = {
-  readonly rules: readonly DirectoryRule[];
-  readonly layouts: readonly Pick<DatabaseLayout, "file" | "pidFile">[];
-};
-
-/** The folders and files to check. A site can keep databases elsewhere than its profile; the rules follow them. */
-function placesOf(
-  { profile }: Site,
-  member: SiteMember,
-  isHere: boolean,
-  moved: Readonly<Record<string, string>>,
-): Places {
-  // The paths of a member in a pod are those that the pod sees.
-  const isOnHost = isHere && member.host.kind === "pod";
-  const fileOf = (key: DatabaseKey): string => (isOnHost ? profile.databases[key] : member.databases[key]).file;
-  // kolla has all its volumes in one folder, so the database's volume shows where the others are.
-  const [volumes] = member.serves.flatMap((key) => /^.+(?=\/ovn_[ns]b_db\/_data\/)/.exec(fileOf(key)) ?? []);
-  const inVolumes = (path: string): string => relocate(path, volumes ? { "/var/lib/docker/volumes": volumes } : {});
-  const usualFolder = (key: DatabaseKey): string => inVolumes(folderOf(profile.databases[key].file));
-  const rules = profile.directories.flatMap((usual) => {
-    const rule = { ...usual, path: inVolumes(usual.path) };
-    const keys = (["nb", "sb"] as const).filter((key) => rule.holds === "databases" && usualFolder(key) === rule.path);
-    const folders =
-      keys.length === 0
-        ? [rule.path]
-        : member.serves.filter((key) => keys.includes(key)).map((key) => folderOf(fileOf(key)));
-    return [...new Set(folders)].map((path) => ({ ...rule, path: relocate(path, moved) }));
-  });
-  const layouts = member.serves.map((key) => ({
-    file: relocate(fileOf(key), moved),
-    pidFile: relocate(member.databases[key].pidFile, moved),
-  }));
-  return { rules, layouts };
-}
-
-/** Returns a path below its new folder. The longest folder in `moved` decides. */
-function relocate(path: string, moved: Readonly<Record<string, string>>): string {
-  const [from, to] =
-    Object.entries(moved)
-      .filter(([folder]) => path === folder || path.startsWith(`${folder}/`))
-      .sort(([a], [b]) => b.length - a.length)[0] ?? [];
-  return from === undefined || to === undefined ? path : `${to}${path.slice(from.length)}`;
 }
 
 /** What exists now, and what was remembered about other files. With `replace`, missing files are forgotten. */

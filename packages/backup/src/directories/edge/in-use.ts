@@ -1,36 +1,75 @@
-/** Applies the directory check to the database directory of a running server, with one command that changes nothing. */
+/** Applies the directory check to the directories of a running member, with one command that changes nothing. */
 import type { DirectoryRule } from "@ovnha/cluster/internal/core";
 import { parseSpace, SPACE_FORMAT, usableBytes } from "@ovnha/cluster/internal";
 import type { Runner } from "@ovnha/runner";
-import { mountOf, parseMounts } from "../mounts.ts";
+import { describeRamMount, type Mount, mountOf, parseMounts } from "../mounts.ts";
 import { type CheckFinding, checkFolder, type DirectoryFacts } from "../verdict.ts";
 
-/** Arguments: the directory and the database file. Prints four lines, and then the mount table. */
-export const DIRECTORY_SCRIPT: string = `
-cd -P -- "$1" && pwd -P &&
-  stat -L -c '%u %g %a %U %G' -- . "$2" &&
-  stat -f -c '${SPACE_FORMAT} %d %c' . &&
-  exec cat /proc/self/mountinfo
+/**
+ * Each directory has three arguments: its path, its database file or ".", and whether to list it. Prints a report for each that
+ * ends with NUL, and then the mount table.
+ */
+const DIRECTORY_SCRIPT = `
+while [ $# -gt 0 ]; do
+  if [ -e "$1" ]; then (
+    cd -P -- "$1" && pwd -P &&
+      stat -L -c '%u %g %a %U %G' -- . "$2" &&
+      stat -f -c '${SPACE_FORMAT} %d %c' . &&
+      { [ "$3" = no ] || ls -A; }
+  ) else echo missing; fi
+  printf '\\0'
+  shift 3
+done
+exec cat /proc/self/mountinfo
 `;
 
 const COMMAND_MS = 5_000;
 
-/** Returns what `checkDirectories` finds in the directory of `file`. It is empty if the directory cannot be read. */
-export async function checkDirectoryInUse(
+/** `file` is a database file in the directory. */
+export type DirectoryInUse = { readonly rule: DirectoryRule; readonly file?: string | undefined };
+
+export type CheckedDirectory = {
+  readonly findings: readonly CheckFinding[];
+  readonly isFileSystemReadOnly: boolean;
+};
+
+/** Returns what `checkDirectories` finds in each of these directories. One that cannot be read has no findings. */
+export async function checkDirectoriesInUse(
   runner: Runner,
-  rule: DirectoryRule,
-  file: string,
-  signal: AbortSignal,
-): Promise<CheckFinding[]> {
-  const args = ["-c", DIRECTORY_SCRIPT, "ovnha", rule.path, file];
-  const result = await runner.run("sh", args, { readsOnly: true, timeoutMs: COMMAND_MS, signal }).catch(() => {});
-  const facts = result?.exitCode === 0 ? parseDirectory(rule.path, result.stdout) : undefined;
-  return facts === undefined ? [] : checkFolder(rule, facts, true);
+  directories: readonly DirectoryInUse[],
+  signal?: AbortSignal,
+): Promise<CheckedDirectory[]> {
+  const words = directories.flatMap(({ rule, file = "." }) => [rule.path, file, rule.expected ? "yes" : "no"]);
+  const options = { readsOnly: true, timeoutMs: COMMAND_MS, signal };
+  const result = await runner.run("sh", ["-c", DIRECTORY_SCRIPT, "ovnha", ...words], options).catch(() => {});
+  const reports = result?.exitCode === 0 ? result.stdout.split("\0") : [];
+  const mounts = parseMounts(reports.pop() ?? "");
+  return directories.map((directory, index) => {
+    const facts = parseDirectory(directory, reports[index] ?? "", mounts);
+    return {
+      findings: facts === undefined ? [] : findingsOf(directory, facts, mounts),
+      isFileSystemReadOnly: facts?.state === "present" && facts.mount?.isFileSystemReadOnly === true,
+    };
+  });
+}
+
+function findingsOf({ rule, file }: DirectoryInUse, facts: DirectoryFacts, mounts: readonly Mount[]): CheckFinding[] {
+  const findings = checkFolder(rule, facts, file !== undefined);
+  // A host without a chassis or without TLS lacks those directories, and a missing database has a finding of its own.
+  if (facts.state !== "present") return rule.expected === undefined ? [] : findings;
+  // An overlay gets the other directories back from its image.
+  const isRestored = file === undefined && describeRamMount(facts.realPath, mounts) === undefined;
+  return findings.filter(({ code }) => !(isRestored && code === "VOLATILE"));
 }
 
 const REPORT = /^(\/.*)\n(\d+) (\d+) ([0-7]+) (\S+) (\S+)\n(\d+) .*\n(\S+) (\d+) (\d+)\n/;
 
-function parseDirectory(path: string, text: string): DirectoryFacts | undefined {
+function parseDirectory(
+  { rule: { path }, file }: DirectoryInUse,
+  text: string,
+  mounts: readonly Mount[],
+): DirectoryFacts | undefined {
+  if (text === "missing\n") return { state: "missing", path };
   const [head, realPath = "", uid, gid, mode = "", user, group, fileUid, space = "", freeInodes, inodes] =
     REPORT.exec(text) ?? [];
   if (head === undefined) return undefined;
@@ -41,12 +80,13 @@ function parseDirectory(path: string, text: string): DirectoryFacts | undefined 
     realPath,
     uid: Number(uid),
     gid: Number(gid),
+    fileUid: file === undefined ? undefined : Number(fileUid),
     user: named(user),
     group: named(group),
     mode: Number.parseInt(mode, 8),
     freeBytes: usableBytes(parseSpace(space), fileUid === "0"),
     freeInodes: inodes === "0" ? undefined : Number(freeInodes),
-    mount: mountOf(realPath, parseMounts(text.slice(head.length))),
-    names: [],
+    mount: mountOf(realPath, mounts),
+    names: text.slice(head.length).split("\n"),
   };
 }

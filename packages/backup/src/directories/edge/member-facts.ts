@@ -27,10 +27,10 @@ export async function inspectFolder(
       return { state: "not a folder", path, what: found.kind === "file" ? "a file" : "a device or a socket" };
     const realPath = await inspector.real(path);
     // A server recreates its file at each compaction, so the owner of the file is the server's user.
-    const [serverUid = found.uid] = files.flatMap((each) =>
+    const [fileUid] = files.flatMap((each) =>
       each.state === "present" && folderOf(each.file.path) === path ? [each.uid] : [],
     );
-    const { bytes, inodes } = await inspector.free(path, serverUid);
+    const { bytes, inodes } = await inspector.free(path, fileUid ?? found.uid);
     const { uid, gid, user, group, mode } = found;
     return {
       state: "present",
@@ -38,6 +38,7 @@ export async function inspectFolder(
       realPath,
       uid,
       gid,
+      fileUid,
       user,
       group,
       mode,

@@ -27,7 +27,7 @@ const CONTINUOUS_FILES_MAX = 20;
 /** How long the changes of one database may take, and how much of that the backup directory gets. In ms. */
 const PATIENCE_MS = { all: 15_000, backups: 3_000 };
 /** No setting in a database causes these notices. */
-const UPKEEP = /^(?:backup|offsite|drill|keeper|identity|plan)-/;
+const UPKEEP = /^(?:backup|offsite|drill|keeper|identity|plan|storage|directory|restart)-/;
 
 const NOTHING: RecentChanges = { deletions: [], settings: [], searched: [] };
 

@@ -74,6 +74,7 @@ export function conclude(
 function withoutReadOnly<Directory extends NonNullable<SourceValues["directories"]>[number]>(
   directory: Directory,
 ): Directory {
+  if (directory.blocksWrites === true) return directory;
   return { ...directory, warnings: directory.warnings.filter(({ code }) => code !== "READ_ONLY") };
 }
 
