@@ -136,5 +136,5 @@ export { findMassDeletions } from "./observe/recent/edge/find-deletions.ts";
 export { readMemberLog, scanBytes, servingMembers, TAIL_BYTES } from "./observe/recent/edge/read-log.ts";
 export { DeletionSearch } from "./observe/recent/mass-deletions.ts";
 export { joinLogs } from "./observe/recent/scan.ts";
-export { commentText, programOf } from "./observe/recent/transactions.ts";
+export { commentText, isByClient, programOf } from "./observe/recent/transactions.ts";
 export type { LoggedTransaction } from "./observe/recent/types.ts";

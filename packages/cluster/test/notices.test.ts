@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { assess, type MemberClients, type NoticeFacts, type ServiceReading } from "../src/core.ts";
 import { NOTICES, noticesOf } from "../src/notices/notices.ts";
 import { needsAnotherReading } from "../src/notices/readings.ts";
-import { DELETION, FREEZE, REWRITTEN, SETTING } from "./notice-samples.ts";
+import { CHANGES, FREEZE, REWRITTEN } from "./notice-samples.ts";
 import { FAULTS_OF_OTHER_COMMANDS } from "./other-commands.ts";
 import { cpuLine, EXPIRED, logOf, NORTH, repeatedLog } from "./two-databases.ts";
 
@@ -148,8 +148,7 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["info table-dominates", { tableSizes: { OVN_Northbound: { ACL: 100_000, Logical_Switch: 136 } } }],
   ["warning row-rewritten", { rewritten: [{ ...REWRITTEN, isLoop: true }] }],
   ["info row-rewritten", { rewritten: [{ ...REWRITTEN, isLoop: false }] }],
-  ["info mass-deletion", { changes: { deletions: [DELETION], settings: [{ ...SETTING, atMs: AT_MS - DAY_MS }] } }],
-  ["info settings-changed", { changes: { deletions: [], settings: [SETTING] } }],
+  ...CHANGES,
   ["critical write-failed", { probes: [{ database: "OVN_Northbound", isCommitted: false }] }],
   ["warning write-slow", { probes: [{ database: "OVN_Northbound", isCommitted: true, latencyMs: 1_500 }] }],
   ["warning plan-unfinished", { leftovers: { plans: [{ name: "restore 0000aaaa" }], pods: [], hasRecords: true } }],

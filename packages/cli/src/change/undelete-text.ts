@@ -1,6 +1,8 @@
 /** The plan of `ovnha undelete`, for people. */
 import type { UndeletePlan } from "@ovnha/operations";
 import { dateText } from "../file/text.ts";
+import { completeCommands } from "../report/advice.ts";
+import type { SiteFlags } from "../site/options.ts";
 import { REFUSED_HEADLINE } from "../terminal/confirm.ts";
 import { visibleLine } from "../terminal/output.ts";
 import { count } from "../terminal/text.ts";
@@ -11,13 +13,14 @@ const NAMES_MAX = 8;
 /** The plan of a mass deletion has a count and this many examples for each table. */
 const EXAMPLES_MAX = 3;
 
-export function planText(plan: UndeletePlan): string {
+export function planText(plan: UndeletePlan, flags: SiteFlags): string {
   const { blockers, warnings, next } = plan;
-  const lines = [...rowLines(plan), ...deletionLines(plan)];
   // The error of an unreadable file can have indented lines, such as the command that unpacks it.
-  lines.push(...warnings.flatMap((text) => `warning: ${text}`.split(/\n(?= {2})/)));
-  if (next !== undefined) lines.push(`warning: ${next.text}`);
-  for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
+  const advice = warnings.flatMap((text) => `warning: ${text}`.split(/\n(?= {2})/));
+  if (next !== undefined) advice.push(`warning: ${next.text}`);
+  for (const { code, text, remedy } of blockers) advice.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
+  // A command in a client's comment is no advice, so it stays as it is.
+  const lines = [...rowLines(plan), ...deletionLines(plan), ...advice.map((line) => completeCommands(line, flags))];
   if (blockers.length > 0) lines.unshift(REFUSED_HEADLINE);
   return lines.map((line) => `${visibleLine(line)}\n`).join("");
 }

@@ -5,7 +5,6 @@ import type { Command } from "commander";
 import { chosenBackups } from "../backup/folder.ts";
 import { Inputs } from "../backup/input.ts";
 import type { CommandContext } from "../command.ts";
-import { completeCommands } from "../report/advice.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
@@ -56,7 +55,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--since <time>", "restore all rows deleted since this time", moment)
     .option("--until <time>", "with --since, the end of the period", moment)
     .option("--tables <tables>", "only rows of these tables, with their children", list(String))
-    .option("--client <text>", "only transactions with this text in their comment")
+    .option("--client <name>", 'only transactions of this client, or of "none"')
     .option("--skip-conflicts", "leave out rows that newer rows have replaced")
     .option("--json", "print JSON")
     // The examples explain the arguments, so that the help fits a screen.
@@ -93,7 +92,7 @@ async function run(selection: UndeleteRequest, flags: Flags, inputs: Inputs): Pr
   const isMissing = from === undefined && local.blockers.some(({ code }) => code === "NOT_FOUND");
   const extended = isMissing ? await withBucket(site, inputs, { wanted: "all" }) : site;
   const plan = extended === site ? local : await search(extended);
-  const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
+  const show = (to: Terminal): void => print(to, planText(plan, flags));
   if (flags.json !== true) show(terminal);
   const declined =
     plan.blockers.length > 0 ? EXIT.warning : await confirm(terminal, flags, "Restore the deleted data?", show);

@@ -7,7 +7,13 @@ import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { completeCommands } from "./advice.ts";
 
-const LABELS = { status: "cluster/status", log: "the server logs", file: "the database files" } as const;
+const LABELS = {
+  status: "cluster/status",
+  log: "the server logs",
+  file: "the database files",
+  deletions: "older deletions in the Northbound file",
+} as const;
+const FIND_DELETIONS = "If rows are missing, list them with `ovnha file diff BACKUP live`.";
 
 type Seen = Pick<Examination, "unchecked"> & {
   /** Only a healthy site has this. During a fault, the other commands' checks would distract from the remedy. */
@@ -29,10 +35,11 @@ function missingEvidence({ members }: Site, { unchecked = [] }: Seen): string[] 
   const parts = [...Map.groupBy(unchecked, (each) => each.members.join(", "))].map(
     ([names, kinds]) => `${list.format(kinds.map(({ what }) => LABELS[what]))} of ${names}`,
   );
-  const remedy = members.every(({ tools }) => tools.kind === "none")
+  const access = members.every(({ tools }) => tools.kind === "none")
     ? "These checks need access to the hosts: create a site file with `ovnha init --ssh USER@HOST`."
     : "Check how the site file reaches these members, its paths, and your permissions there.";
-  return [`${visibleLine(parts.join("; "))}. ${remedy}`];
+  const remedies = new Set(unchecked.map(({ what }) => (what === "deletions" ? FIND_DELETIONS : access)));
+  return [`${visibleLine(parts.join("; "))}. ${[...remedies].join(" ")}`];
 }
 
 function skippedChecks({ members, profile }: Site, { parts }: Pick<ProtectionCheck, "parts">): string[] {

@@ -3,7 +3,7 @@ import { followBackup } from "@ovnha/backup";
 import { listStreams } from "@ovnha/backup/internal";
 import { readSite } from "@ovnha/cluster";
 import { planUndelete, recentChanges, undelete } from "@ovnha/operations";
-import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { rawCall, type RawJson, realOvs, waitFor } from "@ovnha/testkit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { OvnSite } from "../monitor/ovn-site.ts";
 import { compact, flat, groupCommands, massDeletionOf, refused, rowsOf, startSite, undeleted, write } from "./site.ts";
@@ -12,6 +12,13 @@ const NAMES = Array.from({ length: 12 }, (_, number) => `g${number}`);
 const since = (): string => `--since ${new Date().toISOString()}`;
 const column = async (site: OvnSite, table: string, name = "name"): Promise<string[]> =>
   (await site.nbctl("--bare", `--columns=${name}`, "list", table)).split(/\s+/).filter(Boolean).sort();
+const named = (op: string, name: string) => ({ op, table: "Port_Group", where: [["name", "==", name]] });
+const transact = (site: OvnSite, comment: string | undefined, ...operations: RawJson[]): Promise<unknown> =>
+  rawCall(site.sockets("nb"), "transact", [
+    "OVN_Northbound",
+    ...operations,
+    ...(comment === undefined ? [] : [{ op: "comment", comment }]),
+  ]);
 
 describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_000 }, () => {
   test("selects a transaction, tables or a client", async () => {
@@ -21,18 +28,13 @@ describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_00
     const period = since();
     await write(site, "pg-del g0", "lr-del a");
     await write(site, "pg-del g1", "lr-del b");
-    const remove = { op: "delete", table: "Port_Group", where: [["name", "==", "g2"]] };
-    await rawCall(site.sockets("nb"), "transact", [
-      "OVN_Northbound",
-      remove,
-      { op: "comment", comment: "gc \u001b[2J" },
-    ]);
+    await transact(site, 'gc "ovnha recover" \u001b[2J', named("delete", "g2"));
 
     await refused(site, `${period} --client nobody`, "NOT_FOUND");
     await refused(site, `${period} --tables ACL`, "cannot exist without Port_Group");
     const text = await undeleted(site, `${period} --client gc`);
     expect(text).toMatch(/Port_Group: 1 row \(g2\) ACL: 2 rows .*first stop the client/);
-    expect(text).not.toContain("\u001b");
+    expect(text).toContain('by gc "ovnha recover" \\u001B[2J');
     const { out } = await site.ovnha("undelete", "Logical_Router", "a", "--dry-run", "--json");
     await undeleted(site, `--transaction ${JSON.parse(out).plan.found.deleted.index}`);
     expect([await column(site, "Port_Group"), await column(site, "Logical_Router")]).toEqual([["g0", "g2"], ["a"]]);
@@ -97,6 +99,68 @@ describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_00
     expect(await column(site, "Port_Group")).toEqual(["g0", "g1", "g2"]);
     expect(await column(site, "ACL", "priority")).toEqual(["1", "2", "30"]);
     expect(await column(site, "Logical_Router_Static_Route", "nexthop")).toEqual(["192.0.2.3"]);
+  });
+
+  test("keeps the revocations of other clients and of later transactions", async () => {
+    const site = await startSite(1);
+    await write(site, ...NAMES.slice(0, 4).flatMap(groupCommands), "acl-add first to-lport 9 ip allow");
+    const clear = (name: string) => transact(site, undefined, { ...named("update", name), row: { acls: ["set", []] } });
+    await clear("g0");
+    await write(site, "acl-del first");
+    for (const name of ["g1", "g2", "g3"]) await clear(name);
+    await write(site, "acl-add g1 to-lport 2 outport==@g1 allow");
+    await write(site, "acl-del g1");
+
+    const notice = await massDeletionOf(site);
+    await site.follow(notice);
+    expect(await column(site, "ACL", "priority")).toEqual(["1", "1", "1", "1", "2", "2", "2"]);
+    await write(site, "acl-del g0 to-lport 2 outport==@g0");
+    const period = /--since \S+ --until \S+ --client none/.exec(notice!.command)![0];
+    await refused(site, `${period} --skip-conflicts`, "and then deleted again (and 1 similar case)");
+    expect(await undeleted(site, period)).toContain("To leave such rows out, add --skip-conflicts");
+    expect(await column(site, "ACL", "priority")).toHaveLength(8);
+  });
+
+  test("restores a table's rows with the children that went first, and only one version of each", async () => {
+    const site = await startSite(1);
+    const snat = (host: number) => `lr-nat-add r snat 192.0.2.1 10.0.0.${host}`;
+    await write(site, ...NAMES.slice(0, 2).flatMap(groupCommands), "lr-add r", snat(1), snat(2));
+    const period = since();
+    await transact(site, "gc", { ...named("update", "g0"), row: { acls: ["set", []] } });
+    await transact(site, "gc", named("delete", "g0"), named("delete", "g1"));
+    await write(site, "pg-add g1", "acl-add g1 to-lport 7 ip drop", "lr-nat-del r");
+    await transact(site, "gc", named("delete", "g1"));
+    await write(site, snat(3));
+
+    await undeleted(site, `${period} --client gc --tables Port_Group`);
+    expect(await column(site, "ACL", "priority")).toEqual(["1", "2", "7"]);
+    await undeleted(site, `${period} --tables NAT`);
+    expect(await column(site, "NAT", "logical_ip")).toEqual(["10.0.0.1", "10.0.0.2", "10.0.0.3"]);
+  });
+
+  test("doctor says when a log was too long to search", async () => {
+    const site = await startSite(1);
+    const row = (text: string) => ({ external_ids: ["map", [["note", text.repeat(1 << 20)]]] });
+    for (const text of "abcdefghi")
+      await transact(site, undefined, { op: "insert", table: "Address_Set", row: { name: text, ...row(text) } });
+    const doctor = async () => flat((await site.ovnha("doctor", "--samples", "1")).out);
+    expect(await doctor()).toContain("Not checked: older deletions in the Northbound file of m1. If rows are missing");
+    // The snapshot of a standalone file is no part of its log.
+    await compact(site);
+    expect(await doctor()).not.toContain("older deletions");
+  });
+
+  test("doctor reports deleted chassis until they have registered again", async () => {
+    const site = await startSite(1);
+    const hosts = [1, 2, 3];
+    const register = () =>
+      site.sbctl(...hosts.flatMap((host) => ["--", "chassis-add", `c${host}`, "geneve", `192.0.2.${host}`]));
+    const notice = async () => (await site.judge("doctor")).notices.find(({ code }) => code === "chassis-deleted");
+    await register();
+    for (const host of hosts) await site.sbctl("chassis-del", `c${host}`);
+    expect((await notice())?.text).toMatch(/^3 Southbound rows .*Chassis 3 of 3.*chassis-del c1/);
+    await register();
+    expect(await notice()).toBeUndefined();
   });
 
   test("works from the continuous backup after all members have compacted", async () => {

@@ -2,6 +2,7 @@
 import { plural } from "@ovnha/client/util/plural";
 import { advised } from "../advice/advice.ts";
 import type { MassDeletion, SettingChange } from "../observe/recent/types.ts";
+import { canCommit } from "./databases.ts";
 import type { NoticeDefinition } from "./types.ts";
 
 /** How many deletions, and how many changes of settings, a notice describes. */
@@ -28,7 +29,7 @@ function undeleteArguments({ selection: { sinceMs, untilMs, tables, client, from
   ];
 }
 
-function describeDeletion(deletion: MassDeletion, duration: (ms: number) => string): string {
+function describeDeletion(deletion: MassDeletion, database: string, duration: (ms: number) => string): string {
   const { tables, transactions, comment, selection } = deletion;
   const { sinceMs, untilMs, from } = selection;
   const total = tables.reduce((sum, { deleted }) => sum + deleted, 0);
@@ -36,7 +37,7 @@ function describeDeletion(deletion: MassDeletion, duration: (ms: number) => stri
   const how = transactions === 1 ? "one transaction" : `${transactions} transactions in ${duration(untilMs - sinceMs)}`;
   const unknown = from === undefined ? ", without a comment" : ". The continuous backup does not record its comment";
   const client = comment === undefined ? unknown : `, with the comment ${JSON.stringify(comment)}`;
-  return `${total} Northbound rows were deleted at ${timeText(sinceMs)}. By table: ${counts.join(", ")}. The client used ${how}${client}.`;
+  return `${total} ${database} rows were deleted at ${timeText(sinceMs)}. By table: ${counts.join(", ")}. The client used ${how}${client}.`;
 }
 
 const massDeletion: NoticeDefinition = {
@@ -48,11 +49,11 @@ const massDeletion: NoticeDefinition = {
   remedy: `${STOP_FIRST} Then restore them with the printed command, which keeps all later writes.`,
   command: ["ovnha", "undelete", "--since", "TIME", "--until", "TIME"],
   check({ changes, observation: { endedMs }, duration }) {
-    const deletions = changes?.deletions.slice(0, SHOWN_MAX) ?? [];
+    const deletions = changes?.deletions?.slice(0, SHOWN_MAX) ?? [];
     const [latest, ...earlier] = deletions;
     if (latest === undefined) return undefined;
     return {
-      text: deletions.map((one) => describeDeletion(one, duration)).join(" "),
+      text: deletions.map((one) => describeDeletion(one, "Northbound", duration)).join(" "),
       ...advised([
         STOP_FIRST,
         endedMs - latest.selection.untilMs < ONGOING_MS
@@ -63,6 +64,25 @@ const massDeletion: NoticeDefinition = {
       ]),
       command: ["ovnha", "undelete", ...undeleteArguments(latest)],
     };
+  },
+};
+
+const chassisDeleted: NoticeDefinition = {
+  code: "chassis-deleted",
+  severity: "info",
+  title: "many chassis were deleted recently, and have not registered again",
+  explanation:
+    "A client other than ovn-controller deleted many Chassis rows in the last 24 hours. The other hosts have no tunnels to a deleted chassis. The hosts may have been removed on purpose, so this does not affect the health. Only `ovnha doctor` reports it.",
+  remedy: `${STOP_FIRST} Each ovn-controller registers its chassis again by itself. On the hosts that the following command does not list, check that it is running and can write to Southbound.`,
+  command: ["ovn-sbctl", "--columns=name,hostname", "list", "Chassis"],
+  check(facts) {
+    const { changes, duration } = facts;
+    // No chassis can register while Southbound is down.
+    if (!canCommit(facts)) return undefined;
+    const texts = changes?.chassisDeletions
+      ?.slice(0, SHOWN_MAX)
+      .map((one) => describeDeletion(one, "Southbound", duration));
+    return texts?.length ? { text: texts.join(" ") } : undefined;
   },
 };
 
@@ -82,7 +102,7 @@ const settingsChanged: NoticeDefinition = {
   remedy: "If the fault began at that time, review the change.",
   command: ["ovnha", "doctor"],
   check({ changes, observation: { endedMs }, isForDoctor, duration }) {
-    const recent = changes?.settings.filter(({ atMs }) => endedMs - atMs <= JUST_BEFORE_MS) ?? [];
+    const recent = changes?.settings?.filter(({ atMs }) => endedMs - atMs <= JUST_BEFORE_MS) ?? [];
     if (recent.length === 0) return undefined;
     const shown = recent
       .slice(0, SHOWN_MAX)
@@ -93,4 +113,4 @@ const settingsChanged: NoticeDefinition = {
   },
 };
 
-export const CHANGE_NOTICES: readonly NoticeDefinition[] = [massDeletion, settingsChanged];
+export const CHANGE_NOTICES: readonly NoticeDefinition[] = [massDeletion, chassisDeleted, settingsChanged];

@@ -57,6 +57,7 @@ type NoticeCode =
   | "table-dominates"
   | "row-rewritten"
   | "mass-deletion"
+  | "chassis-deleted"
   | "settings-changed"
   | "write-failed"
   | "write-slow"
@@ -169,7 +170,7 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly tableSizes?: Readonly<Record<string, RowCounts>> | undefined;
   readonly rewritten?: readonly RewrittenRow[] | undefined;
   /** Pass its `settings` only if there is a fault that they could explain. */
-  readonly changes?: Pick<RecentChanges, "deletions" | "settings"> | undefined;
+  readonly changes?: Partial<RecentChanges> | undefined;
   readonly kubernetes?: RepairObstacles | undefined;
   readonly doubts?: readonly ClusterDoubt[] | undefined;
   readonly leftovers?: Leftovers | undefined;

@@ -3,7 +3,7 @@ import { ChurnSite, CONTROLLERS, deleteInMass, MASS_DELETIONS, ORDINARY_EVENTS, 
 import { describe, expect, test } from "vitest";
 import { DeletionSearch } from "../../src/observe/recent/mass-deletions.ts";
 import { joinLogs, scanLine } from "../../src/observe/recent/scan.ts";
-import { commentText, programOf } from "../../src/observe/recent/transactions.ts";
+import { commentText, isByClient, programOf } from "../../src/observe/recent/transactions.ts";
 
 const logOf = ({ lines }: ChurnSite, path?: string) => lines.flatMap((line) => scanLine(line, true, path) ?? []);
 const findIn = (site: ChurnSite, log = logOf(site)) =>
@@ -57,6 +57,46 @@ test("the selection leaves out another client, and the ports that come and go", 
   expect(findIn(site)).toMatchObject([{ comment: "gc: first", transactions: 2, selection }]);
 });
 
+test("the selection of a client without comments leaves out the clients that have one", () => {
+  const site = new ChurnSite("neutron", 10, 1);
+  const [first, revoked, ...others] = groupsOf(site);
+  site.commit([], [first!]);
+  site.commit([], [revoked!], "ovn-nbctl: acl-del");
+  site.commit([], others);
+  expect(findIn(site)).toMatchObject([{ transactions: 2, selection: { client: "none" } }]);
+});
+
+test("a client is selected by the start of its comment", () => {
+  const comments = ["gc: sweep", "gcp-agent", "ovn-nbctl: acl-del gc", "[gc]", undefined];
+  const selected = (client: string) => comments.filter((comment) => isByClient(comment, client));
+  expect(["gc", "[gc]", "none"].map(selected)).toEqual([["gc: sweep"], ["[gc]"], ["[gc]", undefined]]);
+});
+
+test.each([
+  [4, 4, ["Port_Group"]],
+  [5, 4, []],
+  [2, 2, []],
+])("in a table of %i rows, the deletion of %i is reported for %j", (size, deleted, tables) => {
+  const site = new ChurnSite("neutron", 0, 1);
+  const rows = Array.from({ length: size }, (_, at) => ({ table: "Port_Group", uuid: `${at}`, key: `g${at}` }));
+  site.commit(rows, []);
+  for (const row of rows.slice(0, deleted)) site.commit([], [row]);
+  expect(findIn(site).flatMap((one) => one.tables.map(({ table }) => table))).toEqual(tables);
+});
+
+test.each([
+  ["gc", 1],
+  ["ovn-controller: unregistering chassis", 0],
+])("chassis that were deleted with the comment %j make %i findings", (comment, findings) => {
+  const site = new ChurnSite("neutron", 0, 1);
+  const rowsOf = (table: string) => [..."abcd"].map((key) => ({ table, uuid: `${table} ${key}`, key }));
+  const rows = [...rowsOf("Chassis"), ...rowsOf("Port_Group")];
+  site.commit(rows, []);
+  site.commit([], rows, comment);
+  const southbound = site.lines.flatMap((line) => scanLine(line, false, undefined) ?? []);
+  expect(findIn(site, southbound)).toMatchObject(Array(findings).fill({ tables: [{ table: "Chassis", deleted: 4 }] }));
+});
+
 test("a deletion that is in a log and in the continuous backup counts once", () => {
   const site = new ChurnSite("neutron", 10, 1);
   site.commit([], groupsOf(site));
@@ -70,6 +110,7 @@ test.each([
   [{ NB_Global: { u: { nb_cfg: 7, external_ids: ["map", [["a", "b"]]] } } }, undefined],
   [{ NB_Global: options("e2e_timestamp") }, undefined],
   [{ SB_Global: options("mac_prefix", "northd_internal_version") }, undefined],
+  [{ SB_Global: options("mac_prefix", "svc_monitor_mac") }, undefined],
   [{ SB_Global: options("northd_internal_version") }, ["SB_Global options:northd_internal_version"]],
   [{ Connection: { u: { is_connected: true } } }, undefined],
   [

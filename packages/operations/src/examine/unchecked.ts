@@ -1,25 +1,38 @@
 /** What an examination has not seen of the members that answered. */
-import type { MemberObservation, Observation } from "@ovnha/cluster/core";
-import { diskOf, serverRowOf } from "@ovnha/cluster/internal/core";
+import type { MemberObservation, Observation, RecentChanges } from "@ovnha/cluster/core";
+import { DATABASE_OF, diskOf, serverRowOf } from "@ovnha/cluster/internal/core";
 
 /** One kind of evidence that is missing for some members. Faults that only this evidence shows cannot have been found. */
 export interface Unchecked {
-  /** `status` is the output of `cluster/status`, `log` the server log, and `file` the database file with its disk. */
-  readonly what: "status" | "log" | "file";
+  /**
+   * `status` is the output of `cluster/status`, `log` the server log, and `file` the database file with its disk. `deletions` means
+   * that a readable Northbound file was not fully searched for mass deletions, because that would have taken too long.
+   */
+  readonly what: "status" | "log" | "file" | "deletions";
   readonly members: readonly string[];
 }
 
-const IS_MISSING: Readonly<Record<Unchecked["what"], (seen: MemberObservation) => boolean>> = {
+const IS_MISSING: Readonly<Record<Exclude<Unchecked["what"], "deletions">, (seen: MemberObservation) => boolean>> = {
   status: (seen) => serverRowOf(seen)?.model === "clustered" && seen.status?.ok !== true,
   log: ({ logText }) => logText === undefined,
   file: (seen) => serverRowOf(seen)?.model !== "relay" && diskOf(seen)?.file === undefined,
 };
 
 /** Returns the evidence that a full examination lacks. A member that did not answer has a finding instead. */
-export function findUnchecked({ databases }: Observation): Unchecked[] {
+export function findUnchecked({ databases }: Observation, changes: RecentChanges): Unchecked[] {
   const answering = databases.flatMap(({ members }) => members.filter((seen) => serverRowOf(seen) !== undefined));
-  return (["status", "log", "file"] as const).flatMap((what) => {
-    const members = [...new Set(answering.filter(IS_MISSING[what]).map(({ member }) => member))];
-    return members.length === 0 ? [] : [{ what, members }];
-  });
+  const missing = (["status", "log", "file"] as const).map((what) => ({
+    what,
+    members: [...new Set(answering.filter(IS_MISSING[what]).map(({ member }) => member))],
+  }));
+  const northbound = databases.find(({ database }) => database === DATABASE_OF.nb)?.members ?? [];
+  const deletions = { what: "deletions", members: unsearched(northbound, changes) } as const;
+  return [...missing, deletions].filter(({ members }) => members.length > 0);
+}
+
+function unsearched(members: readonly MemberObservation[], changes: RecentChanges): string[] {
+  const searched = changes.searched.filter(({ database }) => database === DATABASE_OF.nb);
+  if (searched.length > 0) return searched.filter(({ isCut }) => isCut).map(({ place }) => place);
+  const readable = members.filter((seen) => serverRowOf(seen)?.connected === true && diskOf(seen)?.file !== undefined);
+  return readable.map(({ member }) => member);
 }

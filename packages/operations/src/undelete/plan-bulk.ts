@@ -4,10 +4,10 @@ import { plural } from "@ovnha/client/util/plural";
 import { findConflicts } from "./conflicts.ts";
 import type { Deletions } from "./deletions.ts";
 import { Draft, type UndeleteRisk } from "./draft.ts";
-import type { LostRows, TableRow } from "./lost-rows.ts";
+import { labelOf, type LostRows, type TableRow } from "./lost-rows.ts";
 import { draftChanges, type NamedRow, namedRow, type UndeleteChanges } from "./plan.ts";
 import { refusal } from "./refusals.ts";
-import { addressRivals, type LiveRows, nameRivals } from "./rivals.ts";
+import { addressRivals, type LiveRows, nameRivals, type Rival } from "./rivals.ts";
 
 export type BulkChanges = UndeleteChanges & { readonly skipped: readonly NamedRow[] };
 type BulkOptions = {
@@ -22,7 +22,8 @@ const SKIP_HINT = "To restore the other rows, add --skip-conflicts";
 
 export function planBulk(all: LostRows, deletions: Deletions, live: LiveRows, options: BulkOptions): BulkChanges {
   const { accept = [], skipConflicts = false } = options;
-  const skipped = new Set<TableRow>();
+  const revoked = revokedRows(all, deletions, live);
+  const skipped = new Set(skipConflicts ? revoked : []);
   const reasons = new Set<string>();
   const named = (): NamedRow[] => [...skipped].map((one) => namedRow(all, one));
   for (let round = 0; round < ROUNDS_MAX; round++) {
@@ -36,7 +37,7 @@ export function planBulk(all: LostRows, deletions: Deletions, live: LiveRows, op
       if (reasons.size === 0) for (const { text } of changes.blockers) reasons.add(text);
       continue;
     }
-    const warnings = [...reasons, ...changes.warnings];
+    const warnings = [...revocationWarnings(revoked, skipConflicts), ...reasons, ...changes.warnings];
     if (changes.rows.length === 0) return { ...nothingToRestore(skipped.size), warnings, skipped: named() };
     const last = changes.blockers.at(-1);
     const blockers =
@@ -57,25 +58,57 @@ function nothingToRestore(skipped: number): UndeleteChanges {
   return refusal({ code: "EXISTS", text, remedy: "there is nothing to undelete" });
 }
 
+function revocationWarnings([first, ...others]: readonly TableRow[], isSkipped: boolean): string[] {
+  if (first === undefined) return [];
+  const more = others.length === 0 ? "" : ` (and ${plural(others.length, "similar case")})`;
+  const choice = isSkipped ? "restore such rows anyway, omit" : "leave such rows out, add";
+  return [`${labelOf(first)} was recreated later, and then deleted again${more}. To ${choice} --skip-conflicts`];
+}
+
+/** Returns the requested rows that came back or were replaced, and were then deleted again. That may have been on purpose. */
+function revokedRows(lost: LostRows, deletions: Deletions, live: LiveRows): TableRow[] {
+  const { rows, references } = deletions.transient;
+  const missing = lost.requested.filter(({ table, row }) => live.tables.get(table)?.has(row._uuid) !== true);
+  const newer = asLiveRows([...rows.values()], live);
+  const conflicts = findConflicts(lost, missing, [...lost.incoming, ...references], newer);
+  const pairs = [
+    ...missing.flatMap((one) => (rows.has(one.row._uuid) ? { lost: one, rival: one } : [])),
+    ...nameRivals(lost, missing, newer),
+    ...conflicts.map((one) => ({ lost: one.lost, rival: one.present })),
+  ];
+  const revoked = new Set(pairs.filter((pair) => isReplaced(pair, deletions)).map((pair) => pair.lost.row));
+  return missing.filter(({ row }) => revoked.has(row));
+}
+
+function asLiveRows(rows: readonly TableRow[], { schema }: LiveRows): LiveRows {
+  const tables = new Map<string, Map<string, AnyRow>>();
+  for (const { table, row } of rows) tables.getOrInsertComputed(table, () => new Map()).set(row._uuid, row);
+  return { schema, tables };
+}
+
+function deletedMs({ row }: TableRow, { rows }: Deletions): number {
+  return rows.get(row._uuid)?.by.dateMs ?? Number.POSITIVE_INFINITY;
+}
+
+function isReplaced({ lost, rival }: Omit<Rival, "what">, deletions: Deletions): boolean {
+  return (deletions.createdMs.get(rival.row._uuid) ?? 0) >= deletedMs(lost, deletions);
+}
+
 /**
  * Returns the requested rows whose replacement is among the returning rows too. Two controllers can delete and recreate a row many
  * times, and only its last version may come back.
  */
-function supersededRows(lost: LostRows, { rows, createdMs }: Deletions, live: LiveRows): Set<TableRow> {
+function supersededRows(lost: LostRows, deletions: Deletions, live: LiveRows): Set<TableRow> {
   const { returning, owners } = new Draft(lost, live, []);
-  const deletedMs = ({ row }: TableRow): number => rows.get(row._uuid)?.by.dateMs ?? Number.POSITIVE_INFINITY;
-  const oldestFirst = [...returning.values()].sort((a, b) => deletedMs(a) - deletedMs(b));
-  const tables = new Map<string, Map<string, AnyRow>>();
-  for (const { table, row } of oldestFirst.filter(({ row }) => createdMs.has(row._uuid)))
-    tables.getOrInsertComputed(table, () => new Map()).set(row._uuid, row);
-  if (tables.size === 0) return new Set();
-  const newer = { schema: live.schema, tables };
+  const oldestFirst = [...returning.values()].sort((a, b) => deletedMs(a, deletions) - deletedMs(b, deletions));
+  const created = oldestFirst.filter(({ row }) => deletions.createdMs.has(row._uuid));
+  if (created.length === 0) return new Set();
+  const newer = asLiveRows(created, live);
   const pairs = [
     ...nameRivals(lost, oldestFirst, newer),
     ...addressRivals(lost, oldestFirst, newer),
     ...findConflicts(lost, oldestFirst, lost.incoming, newer).map((one) => ({ lost: one.lost, rival: one.present })),
   ];
-  const isReplaced = ({ lost: old, rival }: (typeof pairs)[number]): boolean =>
-    old.row !== rival.row && (createdMs.get(rival.row._uuid) ?? 0) >= deletedMs(old);
-  return new Set(pairs.filter(isReplaced).flatMap((pair) => owners.get(pair.lost.row._uuid) ?? []));
+  const replaced = pairs.filter((pair) => pair.lost.row !== pair.rival.row && isReplaced(pair, deletions));
+  return new Set(replaced.flatMap((pair) => owners.get(pair.lost.row._uuid) ?? []));
 }

@@ -59,6 +59,7 @@ export function nameRivals(lost: LostRows, returning: readonly TableRow[], live:
 /** Rows that had the same address at that time are no rivals. Nor are ports on two switches, unless it is a MAC address. */
 export function addressRivals(lost: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
   const switchOf = switchesOf(lost, returning, live);
+  const routers = routersOfNat(lost, live);
   return rivalsBy(returning, live, addressesOf).filter(({ lost: own, rival, what }) => {
     const { table, row } = rival;
     const earlier = lost.content.tables.get(table)?.get(row._uuid);
@@ -66,6 +67,9 @@ export function addressRivals(lost: LostRows, returning: readonly TableRow[], li
     // Load balancers can share an address, each with its own port.
     if (table === "Load_Balancer" && own.table === table)
       return [own, rival].every((one) => wordsOf(one).includes(what));
+    // The SNAT rules of one router share its address, as those of ovn-kubernetes's pods do.
+    const isOnOneRouter = routers.has(row._uuid) && routers.get(row._uuid) === routers.get(own.row._uuid);
+    if (isOnOneRouter && [own.row, row].every(({ type }) => type === "snat")) return false;
     const isOnOneSwitch = switchOf(own) !== undefined && switchOf(own) === switchOf(rival);
     return MAC.test(what) || !PORTS.includes(table) || !PORTS.includes(own.table) || isOnOneSwitch;
   });
@@ -88,6 +92,15 @@ function wordsOf({ table, row }: TableRow): string[] {
 function addressesOf(one: TableRow): string[] {
   const words = wordsOf(one).flatMap((word) => [word, word.replace(WITH_PORT, "$1$2")]);
   return [...new Set(words)].map((word) => `address ${word}`);
+}
+
+/** Returns the existing router of each NAT rule, by their UUIDs. */
+function routersOfNat({ incoming }: LostRows, live: LiveRows): Map<unknown, string> {
+  const routers = new Map<unknown, string>();
+  for (const { from, table, uuid } of incoming) if (table === "NAT") routers.set(uuid, from.row._uuid);
+  for (const row of live.tables.get("Logical_Router")?.values() ?? [])
+    for (const [uuid] of elementsOf(row["nat"])) routers.set(uuid, row._uuid);
+  return routers;
 }
 
 /** Returns a function for the switch that a port will be on. A router's port is on that of its peer. */

@@ -104,6 +104,10 @@ describe.skipIf(process.platform !== "linux")("a round of observation", () => {
     // Beside servers that a conversion would end, the gate also asks each host what is installed there.
     const { databases } = await observe(await readSite(hosts), { extras: ["version"] });
     const asksMore = command === "gate" && databases.some(({ members }) => endedByConversion(members).length > 0);
-    expect(await commandsOf(work)).toEqual(times(rounds + Number(asksMore)));
+    // While it pauses between two samples, doctor reads the end of the longest log of each database. Only the first sample shows
+    // which host has that log, and fetching it from every host would cost up to 8 MiB each.
+    const logReads = command === "doctor" ? NODES.flatMap((nb) => NODES.map((sb) => [nb, sb])) : [[]];
+    const expected = logReads.map((reads) => [...times(rounds + Number(asksMore)), ...reads].sort());
+    expect(expected).toContainEqual(await commandsOf(work));
   });
 });

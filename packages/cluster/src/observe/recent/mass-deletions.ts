@@ -1,5 +1,5 @@
 /**
- * Tells a mass deletion in Northbound from ordinary churn. Controllers replace rows all the time, so only a net loss counts. They
+ * Tells a mass deletion from ordinary churn. Controllers replace rows all the time, so only a net loss counts. They
  * also remove whole namespaces and projects, but then the workloads' ports go together with their rules and networks.
  */
 import type { RowCounts } from "../tables.ts";
@@ -12,7 +12,7 @@ import {
   tableChanges,
   unusualDeclines,
 } from "./declines.ts";
-import { commentText } from "./transactions.ts";
+import { commentText, NO_CLIENT } from "./transactions.ts";
 import type { LoggedTransaction, MassDeletion } from "./types.ts";
 
 const PORTS = "Logical_Switch_Port";
@@ -29,7 +29,7 @@ const RULE: Scale = { many: 500, perPort: 10 };
 const SCALES: ReadonlyMap<string, Scale> = new Map([
   [PORTS, { many: 1_000, perPort: 1 }],
   ...NETWORKS.map((table) => [table, NETWORK] as const),
-  ...["Port_Group", "Address_Set", "Load_Balancer", "Logical_Router_Port", "DHCP_Options"].map(
+  ...["Port_Group", "Address_Set", "Load_Balancer", "Logical_Router_Port", "DHCP_Options", "Chassis"].map(
     (table) => [table, GROUP] as const,
   ),
   ...["ACL", "NAT", "QoS", "Logical_Router_Policy", "Logical_Router_Static_Route"].map(
@@ -37,8 +37,9 @@ const SCALES: ReadonlyMap<string, Scale> = new Map([
   ),
 ]);
 
-/** A smaller loss is never a finding. */
+/** A smaller loss is a finding only if it leaves a table empty, and has at least {@link EMPTIED_ROWS_MIN} rows. */
 const ROWS_MIN = 10;
+const EMPTIED_ROWS_MIN = 3;
 const SHARE = { notable: 0.2, most: 0.5, all: 0.95 };
 /** Declines that are this close belong to one event, in ms. */
 const NEAR_MS = 30_000;
@@ -70,10 +71,14 @@ export class DeletionSearch {
   constructor(log: readonly LoggedTransaction[]) {
     this.#tables = tableChanges(log);
     this.#declines = [...SCALES.keys()].flatMap((table) => findDeclines(this.#tables.get(table) ?? []));
-    this.#candidates = this.#declines
-      .filter(({ lost }) => lost >= ROWS_MIN)
-      .sort((a, b) => b.untilMs - a.untilMs)
-      .slice(0, DECLINES_MAX);
+    const large = this.#declines.filter(({ lost }) => lost >= ROWS_MIN);
+    const small = unusualDeclines(this.#declines).filter(
+      ({ table, lost }) => table !== PORTS && lost >= EMPTIED_ROWS_MIN && lost < ROWS_MIN,
+    );
+    const newestFirst = (a: Decline, b: Decline): number => b.untilMs - a.untilMs;
+    this.#candidates = [...large.sort(newestFirst), ...small.sort(newestFirst)]
+      .slice(0, DECLINES_MAX)
+      .sort(newestFirst);
   }
 
   /** It is empty if no table has lost enough rows. */
@@ -95,10 +100,12 @@ export class DeletionSearch {
   }
 
   #isMassive(decline: Decline, sizes: RowCounts): boolean {
-    const { table, changes } = decline;
+    const { table, client, changes } = decline;
+    // An ovn-controller that is stopped removes its own chassis.
+    if (client === "ovn-controller") return false;
     const all = this.#tables.get(table) ?? [];
     const missing = stillMissing(decline, all.slice(all.indexOf(changes.at(-1) as TableChange) + 1));
-    if (missing < ROWS_MIN) return false;
+    if (missing < (sizes[table] === 0 ? EMPTIED_ROWS_MIN : ROWS_MIN)) return false;
     const share = missing / (this.#sizeBefore(changes[0] as TableChange, sizes) ?? Number.POSITIVE_INFINITY);
     const { many, perPort } = SCALES.get(table) as Scale;
     if (table === PORTS) {
@@ -129,13 +136,19 @@ export class DeletionSearch {
     const event = new Set([first]);
     for (const member of event) {
       // Small losses occur all the time, so they must not prolong the event further.
-      if (member.lost < ROWS_MIN) continue;
+      if (member.lost < ROWS_MIN && !massive.includes(member)) continue;
       for (const other of own) {
         const mayBeChurn = other.table === PORTS && !massive.includes(other) && !NETWORKS.includes(member.table);
         if (!mayBeChurn && isNear(member, other, NEAR_MS)) event.add(other);
       }
     }
     return [...event];
+  }
+
+  #hasNamedDeleter(period: Period): boolean {
+    return [...this.#tables.values()]
+      .flat()
+      .some((one) => one.client !== undefined && one.deleted.length > 0 && isNear(timeOf(one), period, 0));
   }
 
   #describe(event: readonly Decline[], sizes: RowCounts): FoundDeletion {
@@ -175,7 +188,7 @@ export class DeletionSearch {
         sinceMs,
         untilMs,
         tables: parts.length === affected.length ? undefined : parts.map(({ table }) => table),
-        client,
+        client: client ?? (this.#hasNamedDeleter({ sinceMs, untilMs }) ? NO_CLIENT : undefined),
         from: paths.has(undefined) ? undefined : [...paths].filter((path) => path !== undefined),
       },
     };

@@ -16,20 +16,23 @@ const KEY_COLUMNS: ReadonlyMap<string, string> = new Map([
 ]);
 
 const SETTING_TABLES: readonly string[] = ["Connection", "SSL", "NB_Global", "SB_Global"];
-/** A line without any of these changes no setting. */
-const MAY_CHANGE_SETTING = /"(?:Connection|SSL|[NS]B_Global)":/;
+/** A line without any of these changes no setting and no chassis. */
+const MAY_MATTER = /"(?:Connection|SSL|[NS]B_Global|Chassis)":/;
 /** The servers report the state of a listener in these columns. */
 const STATE_COLUMNS: readonly string[] = ["status", "is_connected", "external_ids"];
 /** Options in which controllers keep a heartbeat, such as ovn-kubernetes's `e2e_timestamp`. */
 const COUNTER_OPTION = /(?:timestamp|_cfg|_at)$/;
-/** ovn-northd writes both when it first sees a database. Later it changes only the version, after an upgrade. */
-const INITIAL_OPTIONS: readonly string[] = ["mac_prefix", "northd_internal_version"];
+/** ovn-northd writes `mac_prefix` with one of these when it first sees a database, sometimes twice. */
+const INITIAL_OPTIONS: readonly string[] = ["svc_monitor_mac", "northd_internal_version"];
 const IDENTIFIER = /^[\w-]{1,100}$/;
 const VALUE_CHARACTERS_MAX = 60;
 
-/** Returns undefined for a line that has nothing of interest. Without `withRows`, most lines are not even parsed. */
+/**
+ * Returns undefined for a line that has nothing of interest. Without `withRows`, only the rows of Chassis count, and most lines are
+ * not even parsed.
+ */
 export function scanLine(line: string, withRows: boolean, path: string | undefined): LoggedTransaction | undefined {
-  if (!withRows && !MAY_CHANGE_SETTING.test(line)) return undefined;
+  if (!withRows && !MAY_MATTER.test(line)) return undefined;
   const transaction = parseTransaction(line);
   const { _date: atMs, _comment: text } = transaction;
   const comment = typeof text === "string" ? text : undefined;
@@ -40,7 +43,7 @@ export function scanLine(line: string, withRows: boolean, path: string | undefin
   for (const table in transaction) {
     const changes = fieldsOf(transaction[table]);
     if (SETTING_TABLES.includes(table)) settings.push(...settingsIn(table, changes));
-    else if (withRows && IDENTIFIER.test(table)) addRowEvents(rows, table, changes);
+    else if (withRows ? IDENTIFIER.test(table) : table === "Chassis") addRowEvents(rows, table, changes);
   }
   return rows.length + settings.length === 0 ? undefined : { atMs, comment, rows, settings, path };
 }
@@ -67,7 +70,7 @@ function settingsIn(table: string, changes: Fields): string[] {
 /** The difference of a map does not show whether a pair was added or removed, so only the keys are named. */
 function globalSettings({ options, ipsec }: Fields): string[] {
   const keys = keysOf(options).filter((key) => !COUNTER_OPTION.test(key));
-  if (INITIAL_OPTIONS.every((key) => keys.includes(key))) return [];
+  if (keys.includes("mac_prefix") && INITIAL_OPTIONS.some((key) => keys.includes(key))) return [];
   return [...keys.map((key) => `options:${key}`), ...(ipsec === undefined ? [] : [`ipsec=${ipsec === true}`])];
 }
 

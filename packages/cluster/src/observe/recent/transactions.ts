@@ -32,6 +32,15 @@ export function programOf(comment: unknown): string | undefined {
   return typeof comment === "string" ? /^[\w./][\w./-]{0,59}/.exec(comment)?.[0] : undefined;
 }
 
+/** Selects the transactions whose comment names no client. */
+export const NO_CLIENT = "none";
+
+/** `client` is the start of a comment. Further on, another client's comment can have that text in the name of a row. */
+export function isByClient(comment: string | undefined, client: string): boolean {
+  if (client === NO_CLIENT && programOf(comment) === undefined) return true;
+  return comment?.startsWith(client) === true && programOf(comment) === programOf(client);
+}
+
 /** Returns a comment for a report: on one line, shortened, and without the values of secret settings. */
 export function commentText(comment: string): string {
   const text = comment

@@ -3,6 +3,8 @@
 export type RecentChanges = {
   /** The mass deletions in Northbound whose rows are still missing, the most recent first. */
   readonly deletions: readonly MassDeletion[];
+  /** The same for the Chassis table of Southbound. `planUndelete` does not restore these rows, because ovn-controller owns them. */
+  readonly chassisDeletions: readonly MassDeletion[];
   /** The changes of listeners and global options, the most recent first. */
   readonly settings: readonly SettingChange[];
   /** What was read. It is empty if neither a member's log nor a continuous backup could be read. */
@@ -26,6 +28,7 @@ export type MassDeletion = {
     readonly untilMs: number;
     /** Undefined if the client has deleted no other rows in that period. */
     readonly tables: readonly string[] | undefined;
+    /** `none` excludes the clients that have named themselves in a comment. */
     readonly client: string | undefined;
     /** The files of the continuous backup, if the deletion was found only there. */
     readonly from: readonly string[] | undefined;
@@ -46,6 +49,8 @@ export type SearchedLog = {
   readonly place: string;
   /** The time of the first transaction that was read. */
   readonly sinceMs: number | undefined;
+  /** A member's log is too long, so its older transactions of the last 24 hours were not read. */
+  readonly isCut: boolean;
 };
 
 /** A row that a transaction has created or deleted. */

@@ -29,7 +29,9 @@ const PATIENCE_MS = { all: 15_000, backups: 3_000 };
 /** No setting in a database causes these notices. */
 const UPKEEP = /^(?:backup|offsite|drill|keeper|identity|plan|storage|directory|restart)-/;
 
-const NOTHING: RecentChanges = { deletions: [], settings: [], searched: [] };
+type DatabaseChanges = Omit<RecentChanges, "chassisDeletions">;
+
+const NOTHING: DatabaseChanges = { deletions: [], settings: [], searched: [] };
 
 type Log = { readonly place: string; readonly transactions: readonly LoggedTransaction[] };
 
@@ -47,19 +49,16 @@ export async function recentChanges(
   const stop = reads.adopt(new AbortController(), (controller) => controller.abort());
   const signal = AbortSignal.any([stop.signal, ...(options.signal ? [options.signal] : [])]);
   const observation = await observe(site, { extras: ["memory", "disk"], signal });
-  const reach = reachOf(site, signal);
-  return withSouthbound(await readChanges(reach, observation, DATABASE_OF.nb), reach, observation);
+  return await readChanges(reachOf(site, signal), observation);
 }
 
-/** Adds the settings of Southbound. Its rows are not examined, because ovn-northd and the chassis rewrite them all the time. */
-export async function withSouthbound(
-  north: RecentChanges,
-  reach: Reach,
-  observation: Observation,
-): Promise<RecentChanges> {
-  const south = await readChanges(reach, observation, DATABASE_OF.sb);
+/** Of Southbound's rows, only the chassis are examined, because ovn-northd rewrites the others all the time. */
+export async function readChanges(reach: Reach, observation: Observation): Promise<RecentChanges> {
+  const read = (database: string): Promise<DatabaseChanges> => readDatabase(reach, observation, database);
+  const [north, south] = await Promise.all([read(DATABASE_OF.nb), read(DATABASE_OF.sb)]);
   return {
     deletions: north.deletions,
+    chassisDeletions: south.deletions,
     settings: [...north.settings, ...south.settings].sort((a, b) => b.atMs - a.atMs),
     searched: [...north.searched, ...south.searched],
   };
@@ -72,13 +71,13 @@ export function mayComeFromSetting({ verdict, notices }: Examination): boolean {
 }
 
 /** Returns the changes of one database. A diagnosis must not depend on them, so a failure or a delay yields none. */
-export async function readChanges(reach: Reach, observation: Observation, database: string): Promise<RecentChanges> {
+async function readDatabase(reach: Reach, observation: Observation, database: string): Promise<DatabaseChanges> {
   if (!reach.targets.has(database)) return NOTHING;
   const work = summarize(reach, observation, database).catch(() => undefined);
   return (await within(PATIENCE_MS.all, work)) ?? NOTHING;
 }
 
-async function summarize(reach: Reach, observation: Observation, database: string): Promise<RecentChanges> {
+async function summarize(reach: Reach, observation: Observation, database: string): Promise<DatabaseChanges> {
   const sinceMs = observation.endedMs - RECENT_MS;
   const own = await readMemberLog(reach, observation, database);
   const logs: Log[] = own === undefined ? [] : [{ place: own.member, transactions: own.transactions }];
@@ -90,7 +89,7 @@ async function summarize(reach: Reach, observation: Observation, database: strin
   }
   const log = joinLogs(logs.map(({ transactions }) => transactions)).filter(({ atMs }) => atMs >= sinceMs);
   return {
-    deletions: await findMassDeletions(reach, observation, log),
+    deletions: await findMassDeletions(reach, observation, database, log),
     settings: log
       .filter(({ settings }) => settings.length > 0)
       .slice(-SETTINGS_MAX)
@@ -101,7 +100,12 @@ async function summarize(reach: Reach, observation: Observation, database: strin
         comment: comment && commentText(comment),
       }))
       .reverse(),
-    searched: logs.map(({ place, transactions }) => ({ database, place, sinceMs: transactions[0]?.atMs })),
+    searched: logs.map(({ place, transactions }) => ({
+      database,
+      place,
+      sinceMs: transactions[0]?.atMs,
+      isCut: own?.isCut === true && reachedMs > sinceMs,
+    })),
   };
 }
 

@@ -2,12 +2,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { observe, type ObserveOptions, watch } from "@ovnha/cluster";
 import { type History, type Observation, type RecentChanges, track, type Verdict } from "@ovnha/cluster/core";
-import { DATABASE_OF, type Site, weightOf } from "@ovnha/cluster/internal/core";
+import { type Site, weightOf } from "@ovnha/cluster/internal/core";
 import { isObjection, askReading, findLogWarnings, reachOf, ServerNames } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
 import { findUnchecked } from "../unchecked.ts";
-import { mayComeFromSetting, readChanges, withSouthbound } from "./changes.ts";
+import { mayComeFromSetting, readChanges } from "./changes.ts";
 import { conclude, type Evidence } from "./conclude.ts";
 import type { Examination, ExamineOptions } from "./examination.ts";
 import { PacedProbes } from "./paced-probes.ts";
@@ -97,14 +97,13 @@ export class Examiner implements Disposable {
       const tracked = await context.memory.track(this.#history, observation);
       context.earlier ??= observation;
       // The pauses between the last samples hide the time that this takes.
-      if (depth === "full" && more > -SAMPLES.usual)
-        changes ??= readChanges(context.reach, observation, DATABASE_OF.nb);
+      if (depth === "full" && more > -SAMPLES.usual) changes ??= readChanges(context.reach, observation);
       if (more >= 0 && !needsMore(depth, tracked.verdict, more)) {
         const evidence = await this.#gather(observation, tracked, begun);
         if (changes === undefined) return this.#conclude(evidence);
-        const examination = await this.#concludeWithChanges(evidence, await changes);
+        const examination = this.#concludeWithChanges(evidence, await changes);
         const warnings = findLogWarnings(observation, examination, context.readings.at(-1)?.members);
-        return { ...examination, ...warnings, unchecked: findUnchecked(observation) };
+        return { ...examination, ...warnings, unchecked: findUnchecked(observation, await changes) };
       }
       // With more samples, a reading at the start shows for how long a change has waited.
       if (number === 1 && samples > SAMPLES.usual && depth === "full") {
@@ -203,12 +202,10 @@ export class Examiner implements Disposable {
     return { ...read, ...tracked, observation, probes, contents };
   }
 
-  /** Changed settings matter only beside a fault, so the log of a healthy Southbound is not read. */
-  async #concludeWithChanges(evidence: Evidence, north: RecentChanges): Promise<Examination> {
-    const examination = this.#conclude({ ...evidence, changes: { ...north, settings: [] } });
-    if (!mayComeFromSetting(examination)) return examination;
-    const changes = await withSouthbound(north, this.#context.reach, evidence.observation);
-    return this.#conclude({ ...evidence, changes });
+  /** Changed settings matter only beside a fault. */
+  #concludeWithChanges(evidence: Evidence, changes: RecentChanges): Examination {
+    const examination = this.#conclude({ ...evidence, changes: { ...changes, settings: [] } });
+    return mayComeFromSetting(examination) ? this.#conclude({ ...evidence, changes }) : examination;
   }
 
   async #follow(sample: Observation, patienceMs: number, probes: Examination["probes"]): Promise<Examination> {

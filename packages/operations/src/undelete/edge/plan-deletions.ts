@@ -1,6 +1,6 @@
 /** Searches the members' logs and the continuous backup for the deletions of a transaction or a period, and plans their return. */
 import { isContinuous } from "@ovnha/backup/internal";
-import { commentText, programOf } from "@ovnha/cluster/internal";
+import { commentText, isByClient, programOf } from "@ovnha/cluster/internal";
 import type { DatabaseContent, DbFile } from "@ovnha/dbfile";
 import { eachChange, type TransactionFacts } from "@ovnha/dbfile/internal";
 import { neutronUndeleteWarning } from "../../planners/neutron.ts";
@@ -74,7 +74,7 @@ async function addDeletions(findings: Findings, opened: OpenedFile, request: Del
   findings.beginsMs = Math.min(findings.beginsMs, beginsMs ?? Number.POSITIVE_INFINITY);
   const first = firstOf(own.rows.values());
   const earliest = firstOf(findings.deletions.rows.values());
-  if (first === undefined || !findings.deletions.addEarlier(own)) return;
+  if (!findings.deletions.addEarlier(own) || first === undefined) return;
   findings.places.push(place);
   const gaps = stream === undefined ? opened.warnings : gapWarnings(stream.state, first.dateMs);
   for (const text of gaps) findings.warnings.add(text);
@@ -97,11 +97,14 @@ async function readDeletions(
   request: DeletionsRequest & { readonly untilMs: number },
 ): Promise<Deletions> {
   const { transaction, sinceMs = 0, untilMs, client, signal } = request;
-  const isWanted = ({ index, dateMs = 0, comment = "" }: TransactionFacts): boolean =>
-    (transaction === undefined ? sinceMs <= dateMs && dateMs <= untilMs : index === transaction) &&
-    comment.includes(client ?? "");
+  // The transactions outside the selection show which rows have replaced the deleted ones.
+  const isWanted = ({ index, dateMs = 0 }: TransactionFacts): boolean =>
+    transaction === undefined ? dateMs >= sinceMs : index >= transaction;
+  const isSelected = ({ index, dateMs = 0, comment }: TransactionFacts): boolean =>
+    (transaction === undefined ? dateMs <= untilMs : index === transaction) &&
+    (client === undefined || isByClient(comment, client));
   const deletions = new Deletions();
-  await eachChange(file, { isWanted, onChange: (by, row) => deletions.add(by, row) }, { signal });
+  await eachChange(file, { isWanted, onChange: (by, row) => deletions.add(by, row, isSelected(by)) }, { signal });
   return deletions;
 }
 

@@ -33,9 +33,9 @@ export type DeletionsRequest = CommonRequest & {
   readonly untilMs?: number | undefined;
   /** Restores only the rows of these tables, with their children. */
   readonly tables?: readonly string[] | undefined;
-  /** Considers only the transactions whose comment contains this text. */
+  /** Considers only the transactions whose comment starts with this program name. `none` selects those that name no client. */
   readonly client?: string | undefined;
-  /** Leaves out the rows that a newer row has replaced, instead of refusing the plan. */
+  /** Leaves out the rows that a newer row has replaced, even if that row was deleted again. */
   readonly skipConflicts?: boolean | undefined;
 };
 

@@ -1,5 +1,4 @@
-/** Evaluates the deletions in a log against the running Northbound. A log without a notable loss costs no request. */
-import { DATABASE_OF } from "../../../site/targets.ts";
+/** Evaluates the deletions in a log against the running database. A log without a notable loss costs no request. */
 import { countMatches, countRows, isSafeToCount } from "../../edge/count-rows.ts";
 import { newestOf, type Reach } from "../../surroundings/edge/questions.ts";
 import type { Observation } from "../../types.ts";
@@ -13,13 +12,14 @@ const DELETIONS_MAX = 10;
 export async function findMassDeletions(
   reach: Reach,
   observation: Observation,
+  database: string,
   log: readonly LoggedTransaction[],
 ): Promise<MassDeletion[]> {
   const search = new DeletionSearch(log);
   const tables = search.tablesToCount;
   if (tables.length === 0) return [];
-  const target = newestOf(reach, observation, DATABASE_OF.nb)?.target;
-  const seen = servingMembers(reach, observation, DATABASE_OF.nb).find(({ member }) => member === target?.member);
+  const target = newestOf(reach, observation, database)?.target;
+  const seen = servingMembers(reach, observation, database).find(({ member }) => member === target?.member);
   const sizes = target && seen && isSafeToCount(seen) ? await countRows(target, tables, reach) : undefined;
   const isMissing = async ({ sample }: FoundDeletion): Promise<boolean> => {
     const rows = sample.map(({ table, uuid }) => ({ table, where: [["_uuid", "==", ["uuid", uuid]]] }));

@@ -13,6 +13,7 @@ import type { LoggedTransaction } from "../types.ts";
 export const TAIL_BYTES: number = 8 << 20;
 /** The event loop gets a turn after this many bytes. */
 const SLICE_BYTES = 128 << 10;
+const RECORD_START = "\nOVSDB JSON ";
 
 export type MemberLog = {
   readonly member: string;
@@ -33,6 +34,12 @@ export async function scanBytes(bytes: Buffer, database: string, path?: string):
     start = end;
   }
   return transactions;
+}
+
+function countRecords(bytes: Buffer): number {
+  let count = 0;
+  for (let at = bytes.indexOf(RECORD_START); at >= 0; at = bytes.indexOf(RECORD_START, at + 1)) count++;
+  return count;
 }
 
 /** Returns the members of the cluster that serves a database, or all members if none is connected. */
@@ -65,15 +72,19 @@ export async function readMemberLog(
       const { stat, inspection } = lastReading({ member, runner: host.runner, path }) ?? {};
       if (stat === undefined || inspection === undefined || inspection.format === "joining") return [];
       const logOffset = inspection.format === "clustered" ? inspection.snapshot.bytes : 0;
-      return [{ member, runner: host.runner, path, stat, logOffset }];
+      return [{ member, runner: host.runner, path, stat, logOffset, inspection }];
     });
-  for (const { member, logOffset, ...file } of files) {
+  for (const { member, logOffset, inspection, ...file } of files) {
     // Programs that read no files do not load the reader.
     const { fetchEnd } = await import("../../disk/edge/fetch.ts");
     const offset = Math.max(logOffset, file.stat.sizeBytes - TAIL_BYTES);
     try {
       const bytes = await fetchEnd({ ...file, timeoutMs: reach.timeoutMs, signal: reach.signal }, offset);
-      return { member, transactions: await scanBytes(bytes, database), isCut: offset > logOffset };
+      // The size of a standalone file's snapshot is not known, but it is the first transaction.
+      const isWhole =
+        offset === logOffset ||
+        (inspection.format === "standalone" && countRecords(bytes) >= inspection.transactions - 1);
+      return { member, transactions: await scanBytes(bytes, database), isCut: !isWhole };
     } catch (error) {
       // The server may have compacted its file since the observation.
       if (!(error instanceof ClusterError || error instanceof RunnerError)) throw error;
