@@ -111,6 +111,9 @@ test.each([
   [{ NB_Global: options("e2e_timestamp") }, undefined],
   [{ SB_Global: options("mac_prefix", "northd_internal_version") }, undefined],
   [{ SB_Global: options("mac_prefix", "svc_monitor_mac") }, undefined],
+  [{ SB_Global: options("lb_hairpin_use_ct_mark"), _comment: "ovn-northd" }, undefined],
+  [{ NB_Global: options("max_tunid"), _comment: "ovn-northd" }, undefined],
+  [{ SB_Global: options("bfd-mult"), _comment: "ovn-sbctl: set" }, ["SB_Global options:bfd-mult"]],
   [{ SB_Global: options("northd_internal_version") }, ["SB_Global options:northd_internal_version"]],
   [{ Connection: { u: { is_connected: true } } }, undefined],
   [

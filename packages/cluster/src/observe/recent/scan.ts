@@ -2,7 +2,7 @@
  * Reduces a transaction to the rows that it creates and deletes, and the settings that it changes. A record does not say whether
  * a row is new, and reading the snapshot would take too long. A row counts as new if the record sets its identifying column.
  */
-import { type Fields, fieldsOf, parseTransaction } from "./transactions.ts";
+import { type Fields, fieldsOf, parseTransaction, programOf } from "./transactions.ts";
 import type { LoggedTransaction, RowEvent } from "./types.ts";
 
 /** The identifying column of each table in which that is not `name`. */
@@ -22,8 +22,8 @@ const MAY_MATTER = /"(?:Connection|SSL|[NS]B_Global|Chassis)":/;
 const STATE_COLUMNS: readonly string[] = ["status", "is_connected", "external_ids"];
 /** Options in which controllers keep a heartbeat, such as ovn-kubernetes's `e2e_timestamp`. */
 const COUNTER_OPTION = /(?:timestamp|_cfg|_at)$/;
-/** ovn-northd writes `mac_prefix` with one of these when it first sees a database, sometimes twice. */
-const INITIAL_OPTIONS: readonly string[] = ["svc_monitor_mac", "northd_internal_version"];
+/** ovn-northd writes this with `mac_prefix` when it first sees a database, and without it after an upgrade. */
+const VERSION_OPTION = "northd_internal_version";
 const IDENTIFIER = /^[\w-]{1,100}$/;
 const VALUE_CHARACTERS_MAX = 60;
 
@@ -42,7 +42,7 @@ export function scanLine(line: string, withRows: boolean, path: string | undefin
   const settings: string[] = [];
   for (const table in transaction) {
     const changes = fieldsOf(transaction[table]);
-    if (SETTING_TABLES.includes(table)) settings.push(...settingsIn(table, changes));
+    if (SETTING_TABLES.includes(table)) settings.push(...settingsIn(table, changes, comment));
     else if (withRows ? IDENTIFIER.test(table) : table === "Chassis") addRowEvents(rows, table, changes);
   }
   return rows.length + settings.length === 0 ? undefined : { atMs, comment, rows, settings, path };
@@ -58,19 +58,27 @@ function addRowEvents(events: RowEvent[], table: string, changes: Fields): void 
   }
 }
 
-function settingsIn(table: string, changes: Fields): string[] {
+function settingsIn(table: string, changes: Fields, comment: string | undefined): string[] {
+  // The continuous backup has no comments, but in Southbound, ovn-northd writes the options.
+  const isByNorthd = comment === undefined ? table === "SB_Global" : programOf(comment) === "ovn-northd";
   const texts = Object.values(changes).flatMap((change) => {
     if (change === null) return `${table} deleted`;
-    const parts = table.endsWith("_Global") ? globalSettings(fieldsOf(change)) : listenerSettings(fieldsOf(change));
+    const parts = table.endsWith("_Global")
+      ? globalSettings(fieldsOf(change), isByNorthd)
+      : listenerSettings(fieldsOf(change));
     return parts.length === 0 ? [] : `${table} ${parts.join(" ")}`;
   });
   return [...new Set(texts)];
 }
 
-/** The difference of a map does not show whether a pair was added or removed, so only the keys are named. */
-function globalSettings({ options, ipsec }: Fields): string[] {
+/**
+ * The difference of a map does not show whether a pair was added or removed, so only the keys are named. Apart from its version,
+ * ovn-northd only copies options from Northbound, or derives them from the chassis.
+ */
+function globalSettings({ options, ipsec }: Fields, isByNorthd: boolean): string[] {
   const keys = keysOf(options).filter((key) => !COUNTER_OPTION.test(key));
-  if (keys.includes("mac_prefix") && INITIAL_OPTIONS.some((key) => keys.includes(key))) return [];
+  if (keys.includes(VERSION_OPTION) && keys.includes("mac_prefix")) return [];
+  if (isByNorthd) return keys.includes(VERSION_OPTION) ? [`options:${VERSION_OPTION}`] : [];
   return [...keys.map((key) => `options:${key}`), ...(ipsec === undefined ? [] : [`ipsec=${ipsec === true}`])];
 }
 
