@@ -17,7 +17,7 @@ export const clientOnRaftPort: FindingDefinition<"client-on-raft-port"> = {
   severity: "warning",
   title: "a client is connecting to a Raft port",
   explanation:
-    "The addresses in cluster/status are only for connections between the members. A Raft port accepts a client's connection but never answers its requests, so the client hangs.",
+    "The addresses in cluster/status are only for connections between the members. A Raft port accepts a client's connection but never answers its requests, so the client hangs or keeps reconnecting.",
   remedy: {
     kind: "repair",
     text: `Correct the database addresses of the client on the host that the log message names. ${USE_CLIENT_PORT}`,

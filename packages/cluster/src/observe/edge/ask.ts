@@ -23,8 +23,9 @@ import type { Answer, AnswerError, MemberObservation, ServerRow } from "../types
 import { noAnswerReason } from "../../control/tool-failure.ts";
 import { socketReason, unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
+import { wasDropped } from "./dropped.ts";
 import { findWrongProtocol } from "./other-protocol.ts";
-import { unlessRaftPort } from "./raft-port.ts";
+import { findClosingRaftPort, unlessRaftPort } from "./raft-port.ts";
 
 export type AskOptions = {
   /** Milliseconds for one question. */
@@ -166,24 +167,22 @@ function askHere<T>(target: Target, { params, read }: Question<T>, options: AskO
       await using session = openSession([...remotes], sessionOptions(options));
       return read(await unlessRaftPort(session, session.call("transact", params, { timeoutMs: options.timeoutMs })));
     } catch (error) {
-      const [remote = ""] = remotes;
-      // A control socket shows the server's listeners, so that no guess is needed.
-      if (target.control === undefined && remotes.length === 1 && wasDropped(error))
-        throw (await findWrongProtocol(remote, sessionOptions(options), options.timeoutMs)) ?? error;
+      if (wasDropped(error)) throw await explainDrop(error, target, options);
       if (runner === undefined || socket === undefined || !isForAnotherName(error)) throw error;
       return read(await queryThere(runner, socket, params, { ...options, toolPrefix }));
     }
   });
 }
 
-/** Returns whether a server has accepted the connection, and has ended it or sent something else than an answer. */
-function wasDropped(error: unknown): boolean {
-  if (error instanceof TlsError) return DROPPED.includes(error.reason);
-  if (error instanceof TransportError) return DROPPED.includes(error.reason ?? "");
-  return error instanceof OvsdbError && (error.code === "PROTOCOL" || wasDropped(error.cause));
+/** Returns why a port has dropped the connection, or else `error` itself. */
+export async function explainDrop(error: unknown, { remotes, control }: Target, options: AskOptions): Promise<unknown> {
+  const [remote, ...others] = remotes;
+  if (remote === undefined || others.length > 0) return error;
+  const probe = [remote, sessionOptions(options), options.timeoutMs] as const;
+  // A control socket shows the server's listeners, so that no guess is needed.
+  const ofProtocol = control === undefined ? await findWrongProtocol(...probe) : undefined;
+  return ofProtocol ?? (await findClosingRaftPort(...probe)) ?? error;
 }
-
-const DROPPED: readonly string[] = ["not-tls", "closed", "EOF", "ECONNRESET", "EPIPE"];
 
 function isForAnotherName(error: unknown): boolean {
   return error instanceof TlsError

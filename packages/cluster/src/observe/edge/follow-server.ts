@@ -5,7 +5,8 @@ import { ClusterError } from "../../error.ts";
 import type { Target } from "../../site/targets.ts";
 import { readServerRow, selectServer } from "../server-row.ts";
 import type { Answer, ServerRow } from "../types.ts";
-import { sessionOptions, timed } from "./ask.ts";
+import { explainDrop, sessionOptions, timed } from "./ask.ts";
+import { wasDropped } from "./dropped.ts";
 import { pause } from "./pause.ts";
 import { unlessRaftPort } from "./raft-port.ts";
 
@@ -35,6 +36,14 @@ export async function followServer(target: Target, options: FollowOptions): Prom
   }
 }
 
+async function startMonitor(session: RawSession, target: Target, options: FollowOptions): Promise<void> {
+  try {
+    await unlessRaftPort(session, session.call("monitor", monitorParams(), { timeoutMs: options.timeoutMs }));
+  } catch (error) {
+    throw wasDropped(error) ? await explainDrop(error, target, options) : error;
+  }
+}
+
 /** Returns when the session ends or does not answer. */
 async function followSession(session: RawSession, target: Target, options: FollowOptions): Promise<void> {
   const { signal, timeoutMs, pollMs } = options;
@@ -56,7 +65,7 @@ async function followSession(session: RawSession, target: Target, options: Follo
   try {
     while (!signal.aborted) {
       last = await timed(via, async () => {
-        if (!isMonitored) await unlessRaftPort(session, session.call("monitor", monitorParams(), { timeoutMs }));
+        if (!isMonitored) await startMonitor(session, target, options);
         isMonitored = true;
         return selectServer(session, target.database, timeoutMs);
       });

@@ -1,7 +1,8 @@
 /** Recognizes a Raft port, which accepts a client's connection but never answers its requests. */
-import type { RawSession } from "@ovnha/client";
+import { openSession, type RawSession, type RawSessionOptions } from "@ovnha/client";
 import { ownClock } from "@ovnha/runner/internal";
 import { ClusterError } from "../../error.ts";
+import { wasDropped } from "./dropped.ts";
 
 /** A server that answers sooner gets no further requests. */
 const CHECK_AFTER_MS = 500;
@@ -13,8 +14,7 @@ const CHECK_AFTER_MS = 500;
 export function unlessRaftPort<T>(session: RawSession, reply: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const cancel = ownClock.after(CHECK_AFTER_MS, async () => {
-      if (await isRaftPort(session))
-        reject(new ClusterError("UNREACHABLE", "this is a Raft port, not a client port", { reason: "RAFT_PORT" }));
+      if (await isRaftPort(session)) reject(raftPortError());
     });
     void reply.then(resolve, reject).finally(cancel);
   });
@@ -26,4 +26,29 @@ function isRaftPort(session: RawSession): Promise<boolean> {
   const echoed = session.call("echo", []).then(() => true);
   // If the connection fails, the first request reports that.
   return Promise.race([listed, echoed]).catch(() => false);
+}
+
+/**
+ * Examines a port whose server has dropped the connection. Returns the error to report if it is a Raft port, which answers an echo
+ * and hangs up at any other request. It does so since Open vSwitch 3.7.0, 3.6.2, 3.5.3, 3.4.5 and 3.3.10.
+ */
+export async function findClosingRaftPort(
+  remote: string,
+  options: RawSessionOptions,
+  timeoutMs: number,
+): Promise<ClusterError | undefined> {
+  await using session = openSession(remote, options);
+  let hasEchoed = false;
+  try {
+    await session.call("echo", [], { timeoutMs });
+    hasEchoed = true;
+    await session.call("list_dbs", [], { timeoutMs });
+    return undefined;
+  } catch (error) {
+    return hasEchoed && wasDropped(error) ? raftPortError() : undefined;
+  }
+}
+
+function raftPortError(): ClusterError {
+  return new ClusterError("UNREACHABLE", "this is a Raft port, not a client port", { reason: "RAFT_PORT" });
 }
