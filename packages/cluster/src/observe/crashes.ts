@@ -24,8 +24,12 @@ export type CrashLoop = {
   readonly text: string;
 };
 
-/** An error of the daemon itself, or its monitor's report of a crash. A line that a client can cause has no text left. */
-const ERROR = /^[^|]{0,40}\|\d{1,15}\|(?!ovsdb_tool)[^|]{1,80}\|(?:(?:EMER|ERR)\||WARN\|(?=\d{1,9} crashes: ))(.+)/;
+/**
+ * An error of the daemon itself, or its monitor's report of a crash. A line that a client can cause has no text left.
+ * Since 3.3, ovsdb-server logs only a warning before it exits because it cannot open a file.
+ */
+const ERROR =
+  /^[^|]{0,40}\|\d{1,15}\|(?!ovsdb_tool)[^|]{1,80}\|(?:(?:EMER|ERR)\||WARN\|(?=\d{1,9} crashes: |failed to open database ))(.+)/;
 const FATAL = /\|EMER\||\|daemon_unix[|(]/;
 /** The process was told to stop, or it gave way to one that already runs. */
 const STOPPED = /terminating with signal (?:2|15) |died, exit status 0|already running as pid|: cannot lock file/;

@@ -26,6 +26,12 @@ test("the monitor explains a crash without last words, also while it waits", () 
   expect(lastErrorOf(upTo(recorded("monitor-segfault"), "2 crashes"))?.message).toBe("killed (Segmentation fault)");
 });
 
+test("Open vSwitch 4.0 exits after a warning if it cannot open its file", () => {
+  const reason = "failed to open database 'nb.db': ovsdb error: nb.db: cannot identify file type";
+  const log = line(1, 3, `ovsdb_server|WARN|${reason}`) + line(1, 4, "ovsdb_server|WARN|failed to configure databases");
+  expect(lastErrorOf(start(0) + log)?.message).toBe(reason);
+});
+
 test("a loop is found while the server runs, and is over when it stays up", () => {
   const text = recorded("monitor-segfault");
   expect(lastErrorOf(text)).toBeUndefined();

@@ -1,10 +1,12 @@
 /** Faults of real servers, and what the operator reads about them. */
+import { mkdirSync, rmSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { execFileSync, spawnSync } from "node:child_process";
 import { connect } from "node:net";
 import { assess, type DatabaseVerdict, observe, type Verdict } from "@ovnha/cluster";
 import { accessesOf } from "@ovnha/cluster/internal";
 import { localRunner } from "@ovnha/runner";
-import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
+import { ovsHas, rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { canMake, fault, type Loopback, type LoopbackServer, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, it } from "vitest";
@@ -53,6 +55,19 @@ describe("findings about real servers", () => {
     const { verdict } = parsed((await run("doctor", "--json", "--samples", "1", "--site", lab.path)).out);
     expect(verdict).toMatchObject({ health: "ok" });
     expect(codes((verdict as Verdict).databases[0]!)).toContain("client-on-raft-port");
+  });
+
+  // Earlier releases print the reason, and do not log it.
+  it.skipIf(!ovsHas("3.3.0"))("a server that cannot open its file is quoted", async () => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    const server = await follower(lab);
+    await server.kill();
+    const lock = join(dirname(server.file), `.${basename(server.file)}.~lock~`);
+    rmSync(lock);
+    mkdirSync(lock);
+    await expect(server.service("start")).rejects.toThrow();
+    const { out } = await run("doctor", "--samples", "2", "--site", lab.path);
+    expect(out).toMatch(/server-crashed.*failed to open database/s);
   });
 
   it("a leader that leaves while a member is dead ends the quorum", async () => {
