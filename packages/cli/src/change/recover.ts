@@ -156,9 +156,8 @@ async function run(prepared: PreparedRecovery, flags: Flags, terminal: Terminal)
   const result = await executeShown(plan, terminal, { site, undo, takesBack: true });
   if (result.outcome === "done") await memoryOf(site, terminal).recordPlan(plan);
   // The backups must know that the new cluster lacks the earlier rows on purpose.
-  const isAnswered = Object.keys(survey.kept ?? {}).length > 0 || plan.chosen !== undefined;
-  if (result.outcome === "done" && isAnswered && plan.rebuilt.length > 0)
-    await storeAnswer(site, { databases: plan.rebuilt }, terminal);
+  const answered = Object.keys(survey.kept ?? {}).length > 0 ? plan.rebuilt : (plan.chosen ?? []);
+  if (result.outcome === "done" && answered.length > 0) await storeAnswer(site, { databases: answered }, terminal);
   const questions = result.outcome === "done" ? await stillOpen(plan, site, flags, terminal) : beforeWait(plan);
   const ended = { ...plan, questions };
   const failed = result.outcome === "stopped" ? plan.steps.find(({ id }) => id === result.step) : undefined;

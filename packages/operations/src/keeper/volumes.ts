@@ -2,7 +2,7 @@
 import type { DiskFacts, History, Observation } from "@ovnha/cluster/core";
 import { diskOf } from "@ovnha/cluster/internal/core";
 import { changesOf, type Decision } from "../steps/decision.ts";
-import { isSameAddress, type Server } from "../survey/server.ts";
+import { isSameAddress, mayBeUnmounted, type Server } from "../survey/server.ts";
 import { raftMembersOf } from "../survey/raft-members.ts";
 
 type Volume = NonNullable<DiskFacts["volume"]>;
@@ -88,8 +88,7 @@ export function unmountedId(decision: Decision, volumes: Volumes): string | unde
     if (ids.length === 0 || now === undefined) return [];
     if (known !== undefined && !isSame(known, now)) return elsewhere(server, "before");
     const wasSeen = ids.some(({ id }) => known?.serverId?.startsWith(id));
-    const hasOwnDisks = servers.some((other) => other.disk?.volume?.isRoot === false);
-    return !wasSeen && now.isRoot && hasOwnDisks ? elsewhere(server, "on the other members") : [];
+    return !wasSeen && mayBeUnmounted(server, servers) ? elsewhere(server, "on the other members") : [];
   });
   return reason;
 }

@@ -153,3 +153,8 @@ export function namesOf(servers: readonly { readonly name: string }[]): string {
 export function lastIndexOf({ log, view }: Server): number {
   return Math.max(log.index, (view.status?.log?.end ?? 0) - 1);
 }
+
+/** Returns whether a server's directory is on the root file system, although another member has a disk for it. */
+export function mayBeUnmounted({ disk }: Server, servers: readonly Server[]): boolean {
+  return disk?.volume?.isRoot === true && servers.some((other) => other.disk?.volume?.isRoot === false);
+}

@@ -59,6 +59,22 @@ test("a lost Southbound is created beside the Northbound that has survived", () 
   expect([emptied(planned), planned.rebuilt, planned.blockers]).toEqual([["sb"], [SB], []]);
 });
 
+test("an empty Southbound is not created alone while no Northbound can refill it", () => {
+  const refused = plan(surveyOf(wiped, { ...KNOWN, hosts: { databases: ["sb"] } }), { accept: EVERYTHING });
+  expect([refused.steps, refused.blockers[0]?.remedy]).toEqual([[], "run the command without --db"]);
+});
+
+test("a directory that may lack its disk needs a consent of its own", () => {
+  const survey = surveyOf(wiped, KNOWN);
+  for (const { member, disk } of survey.observation.databases.flatMap(({ members }) => members))
+    if (disk?.ok === true)
+      Object.assign(disk.value, { volume: { type: "ext4", sizeBytes: 1e9, isRoot: member === "m3" } });
+  const refused = plan(survey, { accept: EMPTY });
+  expect([refused.steps, flagsOf(refused)]).toEqual([[], "--accept newer-file"]);
+  expect(refused.blockers[0]?.remedy).toContain("mount the data disk on m3");
+  expect(emptied(plan(survey, { accept: [...EMPTY, "NEWER_FILE"] }))).toEqual(["nb"]);
+});
+
 test("a corrupt file with readable rows needs a consent of its own", () => {
   const survey = surveyOf((state) => wiped(state).cluster(CLUSTER, [3]).with("damaged", 3), KNOWN);
   const refused = plan(survey, { accept: EMPTY });

@@ -40,6 +40,7 @@ export function orderDatabases(
       return !isSelected("sb") && needsBothRepaired(decisions) ? REFUSED_WITHOUT_SOUTHBOUND : decision.outcome;
     if (north !== undefined && mayReachWrongNorthbound(north, decision, isSelected("nb")))
       return waitForNorthbound(decision, isSelected("nb"));
+    if (startsEmpty(decision) && !isSelected("nb") && north?.works === false) return REFUSED_WITHOUT_NORTHBOUND;
     // The plan records the bootstrapped Southbound, because the next one no longer sees the Northbound that exposed it.
     if (needsResync)
       return { kind: "wait-for-resync", bootstrapped: discardOf(decision).bootstrapped, questions: [AWAITED] };
@@ -88,6 +89,17 @@ function needsBothRepaired(decisions: readonly Decision[]): boolean {
     decisions.every((decision) => discardOf(decision).servers.some(({ view }) => view.row?.connected === true))
   );
 }
+
+const REFUSED_WITHOUT_NORTHBOUND: Outcome = {
+  kind: "undecided",
+  questions: [
+    {
+      code: "EMPTY_DATABASE",
+      text: "Northbound is down too, so ovn-northd could not refill an empty Southbound, and the chassis would delete their flows",
+      remedy: "run the command without --db",
+    },
+  ],
+};
 
 const REFUSED_WITHOUT_SOUTHBOUND: Outcome = {
   kind: "undecided",

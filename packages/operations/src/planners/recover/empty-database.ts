@@ -8,7 +8,7 @@ import { joinSentences, partsOf } from "@ovnha/cluster/internal";
 import type { PlanCode } from "../../plan/plan.ts";
 import { hostFacts, type SourceFacts } from "../../survey/facts.ts";
 import { savedFiles } from "../../survey/file-evidence.ts";
-import { isSameAddress, type Server } from "../../survey/server.ts";
+import { isSameAddress, mayBeUnmounted, type Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { compareVersions } from "../findings.ts";
 import { hasTwoStages } from "../northbound-first.ts";
@@ -78,7 +78,7 @@ export function hasSavedFiles(situation: Situation): boolean {
  */
 function missingConsents({ site, key, servers, options }: Diagnosis): PlanCode[] {
   const needed: PlanCode[] = ["EMPTY_DATABASE"];
-  if (servers.some(hasUnusableFile)) needed.push("NEWER_FILE");
+  if (servers.some((server) => hasUnusableFile(server) || mayBeUnmounted(server, servers))) needed.push("NEWER_FILE");
   if (key === "nb" && !hasTwoStages(site)) needed.push("SOUTHBOUND_ERASED");
   return needed.filter((code) => options.accept?.includes(code) !== true);
 }

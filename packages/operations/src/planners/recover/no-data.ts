@@ -2,6 +2,7 @@
 import type { Advice } from "@ovnha/cluster/core";
 import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
+import { mayBeUnmounted } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { withoutBackup } from "../neutron.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -30,6 +31,7 @@ const GIVE_UP_SERVER: Advice = { text: "To give up that data, stop the server an
 export function askForData(diagnosis: Diagnosis): PlanFinding {
   const { backupFailure } = diagnosis.options;
   const sources = [
+    ...onHiddenDisks(diagnosis),
     ...onMembers(diagnosis),
     ...(backupFailure === undefined ? [] : [REACH_BACKUPS]),
     ...inBackups(diagnosis),
@@ -60,6 +62,14 @@ function lastResort(situation: Situation): Sentences {
   if (running.some(({ flaw }) => flaw !== undefined)) return GIVE_UP_SERVER;
   if (running.length > 0) return withoutBackup(key, "running");
   return hasSavedFiles(situation) ? GIVE_UP_BACKUPS : withoutBackup(key, isGuarded(situation) ? "guarded" : "stopped");
+}
+
+/** An unmounted disk leaves an empty directory, just as a wipe does. */
+function onHiddenDisks({ servers }: Situation): Sentences[] {
+  const names = servers.filter((server) => mayBeUnmounted(server, servers)).map(({ name }) => name);
+  if (names.length === 0) return [];
+  const sign = "The directory is on the root file system there, but on a separate one on other members";
+  return [[`mount the data disk on ${names.join(", ")} and try again.`, sign]];
 }
 
 /** Returns how to use the data that a member still has, although no server could start with its file. */
