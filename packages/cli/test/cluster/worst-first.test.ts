@@ -72,8 +72,12 @@ it("servers are called stopped only if every host says so, and the health stays 
 
 it("the loss of all relays outranks a stopped member, and names Kolla's unit", () => {
   const observation = withDeadRelays(new SampleCluster(3).kill(3).observation(), "a-relay1", "b-relay1");
-  const relay = (name: string): object => ({ name, nb: false, sb: { relay: true, remote: "tcp:10.0.0.9:16641" } });
-  const members = [{ name: "a", address: "10.0.0.1" }, relay("a-relay1"), relay("b-relay1")];
+  const relay = (name: string, host: string): object => ({
+    name,
+    nb: false,
+    sb: { relay: true, remote: `tcp:${host}:16641` },
+  });
+  const members = [{ name: "a", address: "10.0.0.1" }, relay("a-relay1", "10.0.0.8"), relay("b-relay1", "10.0.0.9")];
   const remedyFor = (profile: string): string | undefined => {
     const site = parseSite(JSON.stringify({ profile, members }), "site.yaml");
     return worstCauses(withRelayStarts(site, assess(observation)))[0]?.finding.remedy.text;
@@ -83,6 +87,7 @@ it("the loss of all relays outranks a stopped member, and names Kolla's unit", (
   expect(remedyFor("kolla")).toContain("systemctl start kolla-ovn_sb_db_relay_1-container.service");
   // The profile's own command would start a Raft member.
   expect(remedyFor("debian")).not.toContain("systemctl");
+  expect(remedyFor("debian")).toMatch(/To start a-relay1, b-relay1, use the service .* add it as "start"/);
 });
 
 it("a member whose host refuses the login is not called hung", () => {

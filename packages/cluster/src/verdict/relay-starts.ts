@@ -21,12 +21,20 @@ export function withRelayStarts(site: Site, verdict: Verdict): Verdict {
     const sentences = [...groupBy(starts, ({ line }) => line)].map(
       ([line, group]) => `To start ${group.map(({ name }) => name).join(", ")}, run \`${line}\` on the relay's host.`,
     );
+    const unknown = finding.members.filter((name) => !starts.some((start) => start.name === name));
+    if (unknown.length > 0) sentences.push(withoutStart(site, unknown.join(", ")));
     return withRemedyOf(finding, [adviceOf(finding), sentences]);
   };
   return {
     ...verdict,
     databases: verdict.databases.map((each) => ({ ...each, findings: each.findings.map(complete) })),
   };
+}
+
+function withoutStart({ profile }: Site, names: string): string {
+  return profile.pods === undefined
+    ? `To start ${names}, use the service that runs ovsdb-server with a relay: argument there. To see that command here, add it as "start" beside "relay: true" in the site file.`
+    : `To start ${names}, check the workload that runs the relay's pods.`;
 }
 
 /** A relay's entry inherits the commands of a Raft member, which would start the wrong server. */
