@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { copyFileSync, openSync, readSync, closeSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { rawCall, type RawJson, realOvs, startStandalone } from "@ovnha/testkit";
+import { rawCall, type RawJson, realOvs, startStandalone, waitFor } from "@ovnha/testkit";
 import { toStandalone } from "@ovnha/testkit/ovsdb-tool";
 
 export type Ran = { readonly code: number; readonly stdout: string; readonly stderr: string };
@@ -97,6 +97,11 @@ export async function serverRows(file: string, database: string): Promise<Rows> 
   const copy = `${file}.served-${randomBytes(4).toString("hex")}`;
   copyFileSync(file, copy);
   await using server = await startStandalone({ databaseFiles: [copy], listen: "unix" });
+  // Since 3.2, a member pauses after each entry that it skips, and a transaction that arrives meanwhile waits for the next write.
+  const hasReadLog = async (): Promise<boolean> =>
+    (await server.appctl("cluster/status", database)).includes("Entries not yet applied: 0\n");
+  if (realOvs() === "present" && firstRecord(file).magic === "CLUSTER")
+    await waitFor(hasReadLog, { what: "the server to read its log" });
   return await servedRows(server.unix, database);
 }
 

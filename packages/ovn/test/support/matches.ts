@@ -1,10 +1,9 @@
 /** Random match expressions, and the verdict of OVN's own parser on them. */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import * as fc from "fast-check";
 import { FIELDS } from "../../src/expressions/fields.ts";
 import type { DesiredState } from "../../src/index.ts";
 import { type Ovn, vm } from "./ovn.ts";
+import { traceWarnings } from "./trace-warnings.ts";
 
 /** The names that the matches use. The group `far` has no port on the switch `sw`. */
 export const NETWORK = {
@@ -155,11 +154,7 @@ export async function parsedByOvn(ovn: Ovn, kind: RuleKind, matches: readonly st
     }
   });
   await ovn.nbctl("--wait=sb", "sync");
-  const release = process.env["OVNHA_LAB_OVS"];
-  const program = release === undefined ? "ovn-trace" : `${release}/usr/bin/ovn-trace`;
-  const args = [`--db=${ovn.remote}`, "-vsyslog:off", "--minimal", "other", 'inport == "vm2"'];
-  const { stderr } = await promisify(execFile)(program, args, { maxBuffer: 2 ** 28 });
-  const complaints = stderr.split("|ovntrace|WARN|").filter((entry) => entry.includes("parsing expression failed"));
+  const complaints = (await traceWarnings(ovn.remote)).filter((entry) => entry.includes("parsing expression failed"));
   const failed = new Set(complaints.map((entry) => Number(/\/\* rule (\d+) \*\//.exec(entry)?.[1])));
   return matches.map((_, index) => !failed.has(index));
 }

@@ -12,7 +12,7 @@ import { ovsVersion } from "@ovnha/testkit/environment";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { startCluster } from "../../src/index.ts";
-import { comparable, ordered } from "../support/comparable.ts";
+import { asImitated, comparable, ordered } from "../support/comparable.ts";
 import { clause, historiesOf, SCHEMA } from "../support/histories.ts";
 import { RealPeer } from "../support/peer.ts";
 
@@ -94,7 +94,7 @@ async function dialogue(engine: "embedded" | "ovsdb-server", all: readonly Step[
     if (step.type === "transact") {
       const answer = await peer.call("transact", ["Lab", ...step.operations]);
       await learnLastId();
-      return comparable(answer, step.operations);
+      return comparable(engine === "embedded" ? answer : asImitated(answer, step.operations), step.operations);
     }
     if (step.type === "change") {
       const newName = name + Number(step.isRenamed);

@@ -4,7 +4,7 @@ import { startStandalone } from "@ovnha/testkit/server";
 import * as fc from "fast-check";
 import { type Json, type JsonObject, parseSchema, stringifyJson } from "@ovnha/client/core";
 import { expect, test } from "vitest";
-import { comparable, ordered } from "../support/comparable.ts";
+import { asImitated, comparable, ordered } from "../support/comparable.ts";
 import { historiesOf, SCHEMA } from "../support/histories.ts";
 import { OwnPeer, type Peer, RealPeer } from "../support/peer.ts";
 import { schemas } from "../support/schemas.ts";
@@ -30,7 +30,8 @@ async function dialogue(peer: Peer, schema: JsonObject, history: readonly (reado
   await peer.call("monitor_cond", [name, `${name} v2`, Object.fromEntries(tables)]);
   told.push(ordered((await peer.call("monitor_cond", [name, `${name} some`, condition])) as Json));
   for (const operations of history) {
-    const answer = comparable(await peer.call("transact", [name, ...operations]), operations);
+    const given = await peer.call("transact", [name, ...operations]);
+    const answer = comparable(peer instanceof RealPeer ? asImitated(given, operations) : given, operations);
     const notices = [...peer.notices()].sort((a, b) => (String(a.params[0]) < String(b.params[0]) ? -1 : 1));
     told.push(ordered([operations as Json, answer, notices as unknown as Json]));
   }

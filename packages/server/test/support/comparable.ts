@@ -1,5 +1,6 @@
 /** Answers of two servers, without what may differ between them. */
 import { type Json, type JsonObject, stringifyJson } from "@ovnha/client/core";
+import { ovsHas } from "@ovnha/testkit/environment";
 import type { Answer } from "./peer.ts";
 
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$/;
@@ -25,6 +26,20 @@ export function ordered(json: Json): Json {
     }),
   );
 }
+
+/** Returns a real server's answer in the words of the release that ours imitates. Since 4.0, one error names its table. */
+export function asImitated(answer: Answer, operations: readonly JsonObject[]): Answer {
+  if (!NAMES_TABLE || !Array.isArray(answer.result)) return answer;
+  const result = (answer.result as readonly Json[]).map((each, at): Json => {
+    const details = `${DUPLICATE} the "${operations[at]?.["table"]}" table or deleted from this table within the same transaction.`;
+    if ((each as JsonObject | null)?.["details"] !== details) return each;
+    return { ...(each as JsonObject), details: `${DUPLICATE} the table or deleted within the same transaction.` };
+  });
+  return { ...answer, result };
+}
+
+const NAMES_TABLE = ovsHas("4.0.0");
+const DUPLICATE = "This UUID would duplicate a UUID already present within";
 
 /** The errors that one of several columns can cause, and those that a mutation can cause in one of several rows. */
 const OF_A_COLUMN = ["syntax error", "constraint violation", "unknown column", "ovsdb error"];
