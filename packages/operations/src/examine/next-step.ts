@@ -25,6 +25,8 @@ export interface NextStep {
 }
 
 const START_OBSTACLES = ["file-locked", "file-forbidden", "crash-loop", "server-crashed"] as const;
+/** A recovery replaces such a file, so a server that has refused it needs nothing first. */
+const REPLACED_FILES: readonly string[] = ["file-damaged", "file-missing"];
 const RECOVERABLE: readonly string[] = [DATABASE_NAMES.nb, DATABASE_NAMES.sb];
 
 /** Returns whether a recovery is worth planning. On a healthy site it is not, so that the advice costs nothing there. */
@@ -105,7 +107,7 @@ function prerequisitesOf(verdict: Verdict): string[] {
 function codeWithAdvice(cause: FindingCause, obstacle: string): string | undefined {
   const { finding, consequences } = cause;
   const found = [finding, ...consequences].find(({ code }) => code === obstacle);
-  if (found === undefined) return undefined;
+  if (found === undefined || (obstacle === "server-crashed" && REPLACED_FILES.includes(finding.code))) return undefined;
   const shown = found === consequences[0] && urgentRemedy(cause) !== undefined ? found : finding;
   return shown.remedy.kind !== "none" && adviceWithout(shown, "recover").length > 0 ? shown.code : undefined;
 }

@@ -1,5 +1,5 @@
 /** Faults of real servers, and what the operator reads about them. */
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { execFileSync, spawnSync } from "node:child_process";
 import { connect } from "node:net";
@@ -68,6 +68,12 @@ describe("findings about real servers", () => {
     await expect(server.service("start")).rejects.toThrow();
     const { out } = await run("doctor", "--samples", "2", "--site", lab.path);
     expect(out).toMatch(/server-crashed.*failed to open database/s);
+
+    rmSync(lock, { recursive: true });
+    writeFileSync(server.file, "unreadable\n");
+    await expect(server.service("start")).rejects.toThrow();
+    const { out: ofDamage } = await run("doctor", "--samples", "2", "--site", lab.path);
+    expect(ofDamage).toMatch(/file-damaged.*What to do: run /s);
   });
 
   it("a leader that leaves while a member is dead ends the quorum", async () => {
