@@ -175,7 +175,7 @@ function askHere<T>(target: Target, { params, read }: Question<T>, options: AskO
 }
 
 /** Returns why a port has dropped the connection, or else `error` itself. */
-export async function explainDrop(error: unknown, { remotes, control }: Target, options: AskOptions): Promise<unknown> {
+async function explainDrop(error: unknown, { remotes, control }: Target, options: AskOptions): Promise<unknown> {
   const [remote, ...others] = remotes;
   if (remote === undefined || others.length > 0) return error;
   const probe = [remote, sessionOptions(options), options.timeoutMs] as const;

@@ -5,10 +5,10 @@ import { ClusterError } from "../../error.ts";
 import type { Target } from "../../site/targets.ts";
 import { readServerRow, selectServer } from "../server-row.ts";
 import type { Answer, ServerRow } from "../types.ts";
-import { explainDrop, sessionOptions, timed } from "./ask.ts";
+import { sessionOptions, timed } from "./ask.ts";
 import { wasDropped } from "./dropped.ts";
 import { pause } from "./pause.ts";
-import { unlessRaftPort } from "./raft-port.ts";
+import { findClosingRaftPort, unlessRaftPort } from "./raft-port.ts";
 
 export type FollowOptions = {
   readonly timeoutMs: number;
@@ -37,10 +37,12 @@ export async function followServer(target: Target, options: FollowOptions): Prom
 }
 
 async function startMonitor(session: RawSession, target: Target, options: FollowOptions): Promise<void> {
+  const { timeoutMs } = options;
   try {
-    await unlessRaftPort(session, session.call("monitor", monitorParams(), { timeoutMs: options.timeoutMs }));
+    await unlessRaftPort(session, session.call("monitor", monitorParams(), { timeoutMs }));
   } catch (error) {
-    throw wasDropped(error) ? await explainDrop(error, target, options) : error;
+    if (!wasDropped(error)) throw error;
+    throw (await findClosingRaftPort([...target.remotes], sessionOptions(options), timeoutMs)) ?? error;
   }
 }
 

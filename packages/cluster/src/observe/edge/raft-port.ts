@@ -33,7 +33,7 @@ function isRaftPort(session: RawSession): Promise<boolean> {
  * and hangs up at any other request. It does so since Open vSwitch 3.7.0, 3.6.2, 3.5.3, 3.4.5 and 3.3.10.
  */
 export async function findClosingRaftPort(
-  remote: string,
+  remote: string | string[],
   options: RawSessionOptions,
   timeoutMs: number,
 ): Promise<ClusterError | undefined> {
