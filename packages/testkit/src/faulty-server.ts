@@ -133,6 +133,8 @@ export function serveFaults(stream: Duplex, faults: readonly Fault[]): void {
   stream.on("error", () => {});
   stream.on("data", (chunk: Buffer) => {
     text += chunk.toString();
+    // Like ovsdb-server, it hangs up on another protocol, such as a TLS handshake.
+    if (/^\s*[^\s{]/.test(text)) return void stream.destroy();
     for (let end = messageEnd(text); end > 0; end = messageEnd(text)) {
       const request = JSON.parse(text.slice(0, end)) as Request;
       text = text.slice(end);
