@@ -106,7 +106,9 @@ async function mustHeal(lab: KubernetesLab, oracle: Oracle, wipe: Wipe): Promise
   const complaints = await oracle.judge(TIDY_MS);
   assert.deepEqual(complaints, [], complaints.join("; "));
   await keeper.says(/^idle/, verdict.atMs);
-  await keeper.says(/^backed-up/, verdict.atMs);
+  // A standalone database gets no new cluster ID, so its earlier backups still protect it.
+  if (lab.settings.isSingle) await lab.operator.must("protect", "--check", "--namespace=kube-system");
+  else await keeper.says(/^backed-up/, verdict.atMs);
 }
 
 /** The guards block every master, but that proves no wipe. The original clusters must come back with the mounts. */
