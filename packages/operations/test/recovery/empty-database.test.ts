@@ -64,6 +64,14 @@ test("an empty Southbound is not created alone while no Northbound can refill it
   expect([refused.steps, refused.blockers[0]?.remedy]).toEqual([[], "run the command without --db"]);
 });
 
+test("an empty Southbound waits for a Northbound that needs the operator", () => {
+  const north = new State(3, NB).with("wiped", 2).with("damaged", 3).with("old", 1);
+  const refused = plan(surveyWith(site, north, wiped(new State(3, SB))), { accept: EMPTY });
+  expect(emptied(refused)).toEqual([]);
+  expect(refused.blockers.map(({ remedy }) => remedy)).toContain("resolve the Northbound problem first");
+  expect(refused.blockers.map(({ code }) => code)).toContain("EMPTY_DATABASE");
+});
+
 test("a directory that may lack its disk needs a consent of its own", () => {
   const survey = surveyOf(wiped, KNOWN);
   for (const { member, disk } of survey.observation.databases.flatMap(({ members }) => members))

@@ -7,6 +7,7 @@ import {
   connectedAfter,
   type Decision,
   discardOf,
+  endsWorking,
   hasQuestion,
   isInDoubt,
   isRebuilt,
@@ -40,7 +41,8 @@ export function orderDatabases(
       return !isSelected("sb") && needsBothRepaired(decisions) ? REFUSED_WITHOUT_SOUTHBOUND : decision.outcome;
     if (north !== undefined && mayReachWrongNorthbound(north, decision, isSelected("nb")))
       return waitForNorthbound(decision, isSelected("nb"));
-    if (startsEmpty(decision) && !isSelected("nb") && north?.works === false) return REFUSED_WITHOUT_NORTHBOUND;
+    if (startsEmpty(decision) && north?.works === false && !(isSelected("nb") && endsWorking(north)))
+      return refuseWithoutNorthbound(isSelected("nb"));
     // The plan records the bootstrapped Southbound, because the next one no longer sees the Northbound that exposed it.
     if (needsResync)
       return { kind: "wait-for-resync", bootstrapped: discardOf(decision).bootstrapped, questions: [AWAITED] };
@@ -69,7 +71,7 @@ function waitForNorthbound({ outcome: { questions }, report }: Decision, isNorth
   const question: PlanFinding = {
     code: "SECOND_CLUSTER",
     text: "the repair must wait, because ovn-northd could connect to the wrong Northbound cluster and erase Southbound",
-    remedy: isNorthSelected ? "resolve the Northbound problem first" : "run the command without --db",
+    remedy: northboundRemedy(isNorthSelected),
   };
   // These do not depend on Northbound. They warn against a manual start or stop, or let one recovery repair both databases.
   const kept = questions.filter(
@@ -90,16 +92,18 @@ function needsBothRepaired(decisions: readonly Decision[]): boolean {
   );
 }
 
-const REFUSED_WITHOUT_NORTHBOUND: Outcome = {
-  kind: "undecided",
-  questions: [
-    {
-      code: "EMPTY_DATABASE",
-      text: "Northbound is down too, so ovn-northd could not refill an empty Southbound, and the chassis would delete their flows",
-      remedy: "run the command without --db",
-    },
-  ],
-};
+function refuseWithoutNorthbound(isNorthSelected: boolean): Outcome {
+  const question: PlanFinding = {
+    code: "EMPTY_DATABASE",
+    text: "Northbound is down too, so ovn-northd could not refill an empty Southbound, and the chassis would delete their flows",
+    remedy: northboundRemedy(isNorthSelected),
+  };
+  return { kind: "undecided", questions: [question] };
+}
+
+function northboundRemedy(isNorthSelected: boolean): string {
+  return isNorthSelected ? "resolve the Northbound problem first" : "run the command without --db";
+}
 
 const REFUSED_WITHOUT_SOUTHBOUND: Outcome = {
   kind: "undecided",
