@@ -7,7 +7,7 @@ import { type CheckFinding, checkFolder, type DirectoryFacts } from "../verdict.
 
 /**
  * Each directory has three arguments: its path, its database file or ".", and whether to list it. Prints a report for each that
- * ends with NUL, and then the mount table.
+ * ends with NUL, and then the mount table. The report is empty if a parent directory cannot be searched.
  */
 const DIRECTORY_SCRIPT = `
 while [ $# -gt 0 ]; do
@@ -16,7 +16,11 @@ while [ $# -gt 0 ]; do
       stat -L -c '%u %g %a %U %G' -- . "$2" &&
       stat -f -c '${SPACE_FORMAT} %d %c' . &&
       { [ "$3" = no ] || ls -A; }
-  ) else echo missing; fi
+  ) else
+    parent=$1
+    until [ -e "$parent" ]; do parent=$(dirname -- "$parent"); done
+    [ ! -x "$parent" ] || echo missing
+  fi
   printf '\\0'
   shift 3
 done
