@@ -179,11 +179,14 @@ describe.skipIf(realOvs() === "skip").concurrent("a new cluster", () => {
       await nbctl(north.remote, "--wait=sb", "sync");
     };
     // OVN 26.03 assigns many of the same tunnel keys again, unless switches were deleted. The client accepts such a refill.
+    const repeatsKeys = Number(/\d+/.exec(await nbctl(north.remote, "--version"))?.[0]) >= 26;
     const deleted = NAMES.map((name) => `deleted_${name}`);
-    await addSwitches(north.remote, deleted);
+    if (repeatsKeys) await addSwitches(north.remote, deleted);
     await refill(NAMES);
-    await nbctl(north.remote, ...deleted.flatMap((name) => ["--", "ls-del", name]));
-    await refill([]);
+    if (repeatsKeys) {
+      await nbctl(north.remote, ...deleted.flatMap((name) => ["--", "ls-del", name]));
+      await refill([]);
+    }
     await using db = await openDatabase("OVN_Southbound", { remote: south.remote, backoff: BACKOFF });
     const datapaths = (await db.replicate({ Datapath_Binding: true })).table("Datapath_Binding");
     const uuids = (): string[] => [...datapaths].map(({ _uuid }) => _uuid);
