@@ -2,7 +2,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { ServerRow } from "@ovnha/cluster";
-import { parseSite } from "@ovnha/cluster/internal";
+import { parseStoredSite } from "@ovnha/cluster/internal";
 import type { Json } from "@ovnha/client";
 import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
@@ -62,7 +62,7 @@ test("a member's second address does not confirm its false log index", async () 
 describe("the addresses of a site", () => {
   function serversOf(entries: readonly (string | object)[], remotes: readonly string[]): string[] {
     const members = entries.map((sb, index) => ({ name: `m${index}`, nb: false, sb }));
-    const site = parseSite(JSON.stringify({ members }), "site.yaml");
+    const site = parseStoredSite(JSON.stringify({ members }), "site.yaml");
     return listedServers(remotes, site, "OVN_Southbound").map(({ remote, isRelay }) => (isRelay ? "relay" : remote));
   }
   const [a, b, c, d] = ["unix:/a", "unix:/b", "unix:/c", "unix:/d"] as const;
