@@ -8,11 +8,17 @@ const ROUTE = "Logical_Router_Static_Route";
 const NAT = { external_ip: "192.0.2.5", logical_ip: "10.0.0.5" };
 const tunnel = (key: number) => map({ "requested-tnl-key": `${key}` });
 const peer = (name: string) => ({ options: map({ "router-port": name }) });
+const dhcp = (subnet: string, revision: number) => ({
+  cidr: "10.0.0.0/24",
+  external_ids: map({ subnet_id: subnet, "neutron:revision_number": `${revision}` }),
+});
 
 /** The table, the deleted row, how its replacement differs, and a further difference that makes the newer row harmless. */
 const CASES: readonly (readonly [string, object, object, object | undefined])[] = [
   ["ACL", { ...RULE, action: "allow" }, { action: "drop", match: "udp&&ip4" }, { tier: 1 }],
   ["BFD", { logical_port: "p", dst_ip: "fd00::1" }, { dst_ip: "fd00::0:1" }, { logical_port: "q" }],
+  ["DHCP_Options", dhcp("a", 1), dhcp("a", 2), dhcp("b", 2)],
+  ["DHCP_Options", dhcp("a", 1), { options: map({ mtu: "1400" }) }, { cidr: "10.0.1.0/24" }],
   ["DNS", { records: map({ vm: "10.0.0.1" }) }, { records: map({ VM: "10.0.0.2" }) }, { records: map({}) }],
   ["Forwarding_Group", { vip: "10.0.0.1" }, { name: "b", vmac: "2:0:0:0:0:1" }, { vip: "10.0.0.2" }],
   ["Gateway_Chassis", { chassis_name: "c" }, { name: "b" }, { chassis_name: "d" }],
@@ -66,6 +72,11 @@ test("a route on another router is no conflict, and an earlier ECMP route is onl
   expect(ecmp).toMatchObject({ blockers: [], warnings: [expect.stringContaining("before the deletion")] });
   const moved = await planOf([route(1), router(1), ...rooted(route(2))], [route(2), router(2)]);
   expect(codesOf(moved)).toEqual(["CONFLICT"]);
+});
+
+test("DHCP options without external_ids can belong to different tenants", async () => {
+  const options = (id: number): Given => ["DHCP_Options", id, { cidr: "10.0.0.0/24" }];
+  expect(codesOf(await planOf([options(1)], [options(2)]))).toEqual([]);
 });
 
 test("the ACLs of two port groups conflict if they disagree on one switch", async () => {

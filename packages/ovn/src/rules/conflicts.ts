@@ -86,6 +86,16 @@ const SAME_PEER: ConflictRule = {
 
 const SAME_ACL: ConflictRule = sameKey("ACL", "direction, priority and match");
 
+/** Tenants can use the same CIDR, so only the `external_ids` show that two rows serve one subnet. Neutron counts its updates there. */
+const SAME_DHCP_SUBNET: ConflictRule = {
+  subject: "CIDR and external IDs",
+  columns: ["cidr", "external_ids"],
+  keys({ cidr, external_ids: ids }) {
+    const pairs = (ids instanceof Map ? [...ids] : []).filter(([key]) => key !== "neutron:revision_number");
+    return pairs.length === 0 ? [] : [joinKey([canonicalPrefix(String(cidr)), ...pairs.map(joinKey).sort()])];
+  },
+};
+
 /** The name, or an index of the schema, is all that must be unique. */
 const NAME_OR_INDEX: readonly ConflictRule[] = [];
 
@@ -106,8 +116,7 @@ export const CONFLICT_RULES: Readonly<Record<string, readonly ConflictRule[]>> =
   Chassis_Template_Var: NAME_OR_INDEX,
   Connection: NAME_OR_INDEX,
   Copp: NAME_OR_INDEX,
-  // Tenants can use the same CIDR, and a port refers to only one row for each address family.
-  DHCP_Options: [],
+  DHCP_Options: [SAME_DHCP_SUBNET],
   DHCP_Relay: NAME_OR_INDEX,
   DNS: [
     {
