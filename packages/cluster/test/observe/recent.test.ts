@@ -85,15 +85,17 @@ test.each([
 });
 
 test.each([
-  ["gc", 1],
-  ["ovn-controller: unregistering chassis", 0],
-])("chassis that were deleted with the comment %j make %i findings", (comment, findings) => {
+  ["gc", undefined, 1],
+  [undefined, undefined, 1],
+  ["ovn-controller: unregistering chassis", undefined, 0],
+  [undefined, "continuous.db", 0],
+])("chassis that were deleted with the comment %j in the backup %j make %i findings", (comment, path, findings) => {
   const site = new ChurnSite("neutron", 0, 1);
   const rowsOf = (table: string) => [..."abcd"].map((key) => ({ table, uuid: `${table} ${key}`, key }));
   const rows = [...rowsOf("Chassis"), ...rowsOf("Port_Group")];
   site.commit(rows, []);
   site.commit([], rows, comment);
-  const southbound = site.lines.flatMap((line) => scanLine(line, false, undefined) ?? []);
+  const southbound = site.lines.flatMap((line) => scanLine(line, false, path) ?? []);
   expect(findIn(site, southbound)).toMatchObject(Array(findings).fill({ tables: [{ table: "Chassis", deleted: 4 }] }));
 });
 

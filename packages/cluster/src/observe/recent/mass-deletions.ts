@@ -62,6 +62,11 @@ const isNear = (a: Period, b: Period, ms: number): boolean =>
   a.sinceMs <= b.untilMs + ms && b.sinceMs <= a.untilMs + ms;
 const timeOf = ({ transaction: { atMs } }: TableChange): Period => ({ sinceMs: atMs, untilMs: atMs });
 
+/** An ovn-controller that is stopped removes its own chassis. The continuous backup has no comment that would rule that out. */
+function mayBeCleanExit({ table, client, transaction }: TableChange): boolean {
+  return table === "Chassis" && (client === "ovn-controller" || transaction.path !== undefined);
+}
+
 /** The deletions in a log. Evaluating them needs the present sizes of {@link DeletionSearch.tablesToCount}. */
 export class DeletionSearch {
   readonly #tables: ReadonlyMap<string, readonly TableChange[]>;
@@ -70,7 +75,9 @@ export class DeletionSearch {
 
   constructor(log: readonly LoggedTransaction[]) {
     this.#tables = tableChanges(log);
-    this.#declines = [...SCALES.keys()].flatMap((table) => findDeclines(this.#tables.get(table) ?? []));
+    this.#declines = [...SCALES.keys()].flatMap((table) =>
+      findDeclines((this.#tables.get(table) ?? []).filter((change) => !mayBeCleanExit(change))),
+    );
     const large = this.#declines.filter(({ lost }) => lost >= ROWS_MIN);
     const small = unusualDeclines(this.#declines).filter(
       ({ table, lost }) => table !== PORTS && lost >= EMPTIED_ROWS_MIN && lost < ROWS_MIN,
@@ -100,9 +107,7 @@ export class DeletionSearch {
   }
 
   #isMassive(decline: Decline, sizes: RowCounts): boolean {
-    const { table, client, changes } = decline;
-    // An ovn-controller that is stopped removes its own chassis.
-    if (client === "ovn-controller") return false;
+    const { table, changes } = decline;
     const all = this.#tables.get(table) ?? [];
     const missing = stillMissing(decline, all.slice(all.indexOf(changes.at(-1) as TableChange) + 1));
     if (missing < (sizes[table] === 0 ? EMPTIED_ROWS_MIN : ROWS_MIN)) return false;

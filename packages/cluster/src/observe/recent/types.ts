@@ -3,7 +3,7 @@
 export type RecentChanges = {
   /** The mass deletions in Northbound whose rows are still missing, the most recent first. */
   readonly deletions: readonly MassDeletion[];
-  /** The same for the Chassis table of Southbound. `planUndelete` does not restore these rows, because ovn-controller owns them. */
+  /** The same for Southbound's chassis, from the members' logs only. `planUndelete` does not restore them, because ovn-controller owns them. */
   readonly chassisDeletions: readonly MassDeletion[];
   /** The changes of listeners and global options, the most recent first. */
   readonly settings: readonly SettingChange[];
