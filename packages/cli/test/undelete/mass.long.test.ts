@@ -14,11 +14,42 @@ const column = async (site: OvnSite, table: string, name = "name"): Promise<stri
   (await site.nbctl("--bare", `--columns=${name}`, "list", table)).split(/\s+/).filter(Boolean).sort();
 const named = (op: string, name: string) => ({ op, table: "Port_Group", where: [["name", "==", name]] });
 const transact = (site: OvnSite, comment: string | undefined, ...operations: RawJson[]): Promise<unknown> =>
-  rawCall(site.sockets("nb"), "transact", [
+  rawCall(`unix:${site.at("m1", "nb.sock")}`, "transact", [
     "OVN_Northbound",
     ...operations,
     ...(comment === undefined ? [] : [{ op: "comment", comment }]),
   ]);
+const clear = (site: OvnSite, name: string): Promise<unknown> =>
+  transact(site, undefined, { ...named("update", name), row: { acls: ["set", []] } });
+
+/** Starts the continuous backup. `recorded` waits until it has all writes, and `startFile` until it has begun a new file. */
+function startBackup(site: OvnSite) {
+  const into = site.at("m1", "backups");
+  const abort = new AbortController();
+  const following = followBackup({
+    databases: [{ database: "OVN_Northbound", remote: site.sockets("nb") }],
+    into,
+    logBytesMin: 1 << 17,
+    signal: abort.signal,
+  });
+  const stop = () => {
+    abort.abort();
+    return following;
+  };
+  onTestFinished(stop);
+  const fileAfterNow = (time: "currentMs" | "startMs", nowMs = Date.now()) =>
+    waitFor(async () => (await listStreams(into)).find(({ state }) => state[time] > nowMs), {
+      what: "the continuous backup",
+    });
+  const startFile = async () => {
+    const nowMs = Date.now();
+    const row = { external_ids: ["map", [["note", "x".repeat(1 << 18)]]] };
+    await transact(site, undefined, { op: "update", table: "NB_Global", where: [], row });
+    await fileAfterNow("startMs", nowMs);
+    await fileAfterNow("currentMs");
+  };
+  return { recorded: () => fileAfterNow("currentMs"), startFile, stop };
+}
 
 describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_000 }, () => {
   test("selects a transaction, tables or a client", async () => {
@@ -104,10 +135,9 @@ describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_00
   test("keeps the revocations of other clients and of later transactions", async () => {
     const site = await startSite(1);
     await write(site, ...NAMES.slice(0, 4).flatMap(groupCommands), "acl-add first to-lport 9 ip allow");
-    const clear = (name: string) => transact(site, undefined, { ...named("update", name), row: { acls: ["set", []] } });
-    await clear("g0");
+    await clear(site, "g0");
     await write(site, "acl-del first");
-    for (const name of ["g1", "g2", "g3"]) await clear(name);
+    for (const name of ["g1", "g2", "g3"]) await clear(site, name);
     await write(site, "acl-add g1 to-lport 2 outport==@g1 allow");
     await write(site, "acl-del g1");
 
@@ -165,24 +195,7 @@ describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_00
 
   test("works from the continuous backup after all members have compacted", async () => {
     const site = await startSite(3);
-    const into = site.at("m1", "backups");
-    const abort = new AbortController();
-    const following = followBackup({
-      databases: [{ database: "OVN_Northbound", remote: site.sockets("nb") }],
-      into,
-      signal: abort.signal,
-    });
-    const stop = () => {
-      abort.abort();
-      return following;
-    };
-    onTestFinished(stop);
-    const recorded = () => {
-      const nowMs = Date.now();
-      return waitFor(async () => (await listStreams(into)).find(({ state }) => state.currentMs > nowMs), {
-        what: "the continuous backup",
-      });
-    };
+    const { recorded, stop } = startBackup(site);
     await write(site, ...NAMES.flatMap(groupCommands));
     await recorded();
     const before = await rowsOf(site);
@@ -204,6 +217,56 @@ describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_00
     // Now no log shows that the rows are back.
     await compact(site);
     expect(await massDeletionOf(site)).toBeUndefined();
+  });
+
+  test("keeps the revocations that are only in a later file or in the logs", async () => {
+    const site = await startSite(3);
+    const { recorded, startFile, stop } = startBackup(site);
+    const names = NAMES.slice(0, 6);
+    await write(site, ...names.flatMap(groupCommands));
+    await recorded();
+    for (const name of names) await clear(site, name);
+    await write(site, ...["g0", "g1"].map((name) => `acl-add ${name} to-lport 2 outport==@${name} allow`));
+    await recorded();
+    await startFile();
+    await write(site, "acl-del g0");
+    await recorded();
+    await stop();
+    await compact(site);
+    await write(site, "acl-del g1");
+
+    const notice = await massDeletionOf(site);
+    const words = /--since \S+ --until \S+/.exec(notice!.command)![0];
+    expect(notice?.command).toContain("--from");
+    const withoutFrom = await undeleted(site, `${words} --skip-conflicts --dry-run`);
+    await site.follow(notice);
+    expect(await site.nbctl("acl-list", "g0", "--", "acl-list", "g1")).not.toContain("allow");
+    expect(await column(site, "ACL", "priority")).toHaveLength(10);
+    expect(withoutFrom).toContain("and then deleted again (and 1 similar case)");
+  });
+
+  test("restores what a client without comments has deleted before and after a compaction", async () => {
+    const site = await startSite(3);
+    const { recorded } = startBackup(site);
+    await write(site, ...NAMES.flatMap(groupCommands), "acl-add first to-lport 9 ip allow");
+    const [shared] = /[\w-]{36}/.exec(await site.nbctl("get", "Port_Group", "g7", "acls"))!;
+    await write(site, `add Port_Group g6 acls ${shared}`);
+    await recorded();
+    for (const name of NAMES.slice(0, 6)) await transact(site, undefined, named("delete", name));
+    await compact(site);
+    await write(site, "acl-del first", `remove Port_Group g6 acls ${shared}`);
+    await transact(site, undefined, { op: "delete", table: "Port_Group", where: [["name", "!=", "g6"]] });
+    await recorded();
+
+    const notice = await massDeletionOf(site);
+    expect(notice).toMatchObject({
+      text: expect.stringContaining("Port_Group 11 of 12"),
+      command: expect.stringContaining("--client none"),
+    });
+    await site.follow(notice);
+    expect(await column(site, "Port_Group")).toEqual(NAMES.toSorted());
+    expect(await column(site, "ACL", "priority")).toEqual(NAMES.flatMap(() => ["1", "2"]).sort());
+    expect(await site.nbctl("acl-list", "g6")).not.toContain("g7");
   });
 
   test("doctor shows changed settings only beside a fault", async () => {

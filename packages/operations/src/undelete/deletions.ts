@@ -19,16 +19,19 @@ type Removal = { readonly reference: Reference; readonly by: TransactionFacts; r
 
 /** The rows and references that are kept in memory. */
 const ITEMS_MAX = 1_000_000;
+/** The continuous backup dates a transaction when it arrives, so a time from a member's log is slightly earlier. In ms. */
+export const ARRIVAL_MS = 500;
 
 /** A column of one value and a key of a map can get only one reference back. */
 function cellOf({ from, column: { name, type }, key }: Reference): string {
   return `${from.row._uuid} ${name} ${type.max === 1 && type.value === undefined ? "" : key}`;
 }
 
+const idOf = (reference: Reference): string => `${cellOf(reference)} ${reference.uuid}`;
+
 function removedReferences({ table, before, after }: RowSides): Reference[] {
   const referencesOf = (row: AnyRow | undefined): Reference[] =>
     row === undefined ? [] : referencesIn(table, { table: table.name, row });
-  const idOf = (reference: Reference): string => `${cellOf(reference)} ${reference.uuid}`;
   const kept = new Set(referencesOf(after).map(idOf));
   return referencesOf(before).filter((reference) => !kept.has(idOf(reference)));
 }
@@ -36,53 +39,77 @@ function removedReferences({ table, before, after }: RowSides): Reference[] {
 export class Deletions {
   /** The last deletion of each row, by uuid, the oldest first. */
   readonly rows: Map<string, DeletedRow> = new Map();
-  /** When any client has created a row since the start of the selection, in ms since 1970. */
+  /** When any client has last created a row since the start of the selection, in ms since 1970. */
   readonly createdMs: Map<string, number> = new Map();
-  /** The newly created rows that a transaction outside the selection has deleted, and the references from their parents. */
-  readonly transient: { readonly rows: Map<string, TableRow>; references: Reference[] } = {
-    rows: new Map(),
-    references: [],
-  };
   #removals: Removal[] = [];
+  /** What the transactions outside the selection have deleted and removed. Another file may have the creation of these rows. */
+  readonly #unselected = { rows: new Map<string, DeletedRow>(), removals: new Map<string, Removal>() };
+
+  get isFull(): boolean {
+    const { rows, removals } = this.#unselected;
+    return this.rows.size + this.createdMs.size + this.#removals.length + rows.size + removals.size > ITEMS_MAX;
+  }
 
   /** Notes a change from the start of the selection on. @throws PlanError `ARGUMENT` if there are too many changes */
   add(by: TransactionFacts, sides: RowSides, isSelected: boolean): void {
     const { table, before, after } = sides;
-    const { transient } = this;
-    if (this.rows.size + this.createdMs.size + this.#removals.length + transient.references.length > ITEMS_MAX)
+    if (this.isFull)
       throw new PlanError("ARGUMENT", `there are more than ${ITEMS_MAX} changes since the start of the selection`, {
         remedy: "restore a shorter period at a time, the latest first",
       });
     if (before === undefined) {
-      if (after !== undefined) this.createdMs.set(after._uuid, by.dateMs ?? 0);
+      if (after !== undefined) this.#noteCreation(after._uuid, by.dateMs ?? 0);
       return;
     }
-    for (const reference of removedReferences(sides))
-      if (isSelected) this.#removals.push({ reference, by, isOfDeletedRow: after === undefined });
-      else if (reference.isStrong && this.createdMs.has(reference.uuid)) transient.references.push(reference);
+    for (const reference of removedReferences(sides)) {
+      const removal = { reference, by, isOfDeletedRow: after === undefined };
+      if (isSelected) this.#removals.push(removal);
+      else this.#unselected.removals.set(idOf(reference), removal);
+    }
     if (after !== undefined) return;
-    const deleted = { table: table.name, row: before, by };
-    if (isSelected) {
-      this.rows.delete(before._uuid);
-      this.rows.set(before._uuid, deleted);
-    } else if (this.createdMs.has(before._uuid)) transient.rows.set(before._uuid, deleted);
+    const rows = isSelected ? this.rows : this.#unselected.rows;
+    rows.delete(before._uuid);
+    rows.set(before._uuid, { table: table.name, row: before, by });
   }
 
   /** Adds the deletions of a file that reaches further back. Returns whether it has any that were not known. */
   addEarlier(earlier: Deletions): boolean {
-    const added = [...earlier.rows].filter(([uuid]) => !this.rows.has(uuid));
-    const known = [...this.rows];
-    this.rows.clear();
-    for (const [uuid, row] of [...added, ...known]) this.rows.set(uuid, row);
-    for (const [uuid, atMs] of earlier.createdMs) this.createdMs.getOrInsert(uuid, atMs);
-    const { rows, transient } = this;
-    for (const [uuid, row] of earlier.transient.rows) transient.rows.getOrInsert(uuid, row);
-    transient.references = [...earlier.transient.references, ...transient.references];
+    const { rows } = this;
+    const unselected = this.#unselected;
+    // The continuous backup has no comments, so it also selects the changes that a log attributes to another client.
+    const isLeftOut = ({ comment, dateMs = 0 }: TransactionFacts, known: DeletedRow | Removal | undefined): boolean =>
+      comment === undefined && known?.by.comment !== undefined && (known.by.dateMs ?? 0) <= dateMs + ARRIVAL_MS;
+    const added = [...earlier.rows].filter(
+      ([uuid, { by }]) => !rows.has(uuid) && !isLeftOut(by, unselected.rows.get(uuid)),
+    );
+    const known = [...rows];
+    rows.clear();
+    for (const [uuid, row] of [...added, ...known]) rows.set(uuid, row);
     // Files overlap, so a port's own deletion must come from the file that is used for the port.
     const isRepeated = ({ reference: { uuid } }: Removal): boolean =>
       earlier.rows.has(uuid) && rows.get(uuid) !== earlier.rows.get(uuid);
-    this.#removals = [...earlier.#removals.filter((one) => !isRepeated(one)), ...this.#removals];
+    const removals = earlier.#removals.filter(
+      (one) => !isRepeated(one) && !isLeftOut(one.by, unselected.removals.get(idOf(one.reference))),
+    );
+    this.#removals = [...removals, ...this.#removals];
+    for (const [uuid, atMs] of earlier.createdMs) this.#noteCreation(uuid, atMs);
+    for (const [uuid, row] of earlier.#unselected.rows) unselected.rows.getOrInsert(uuid, row);
+    for (const [id, removal] of earlier.#unselected.removals) unselected.removals.getOrInsert(id, removal);
     return added.length > 0;
+  }
+
+  /** Returns the newly created rows that a transaction outside the selection has deleted, and the references from their parents. */
+  transient(): { readonly rows: ReadonlyMap<string, TableRow>; readonly references: readonly Reference[] } {
+    // A selected deletion can be in a second file too. It counts only if the row was created again after it.
+    const isNew = (uuid: string): boolean =>
+      (this.createdMs.get(uuid) ?? Number.NEGATIVE_INFINITY) >= (this.rows.get(uuid)?.by.dateMs ?? 0);
+    const { rows, removals } = this.#unselected;
+    return {
+      rows: new Map([...rows].filter(([uuid]) => isNew(uuid))),
+      references: [...removals.values()].flatMap(({ reference }) =>
+        reference.isStrong && isNew(reference.uuid) ? reference : [],
+      ),
+    };
   }
 
   /** Returns the deleted rows of these tables with all that belongs to them. `content` is the state before the first deletion. */
@@ -108,6 +135,10 @@ export class Deletions {
     }
     const requested = selected.filter((one) => topmost.has(one));
     return { content, requested, isBulk: true, rows, incoming: [...incoming.values()], deletedBefore: [] };
+  }
+
+  #noteCreation(uuid: string, atMs: number): void {
+    this.createdMs.set(uuid, Math.max(atMs, this.createdMs.get(uuid) ?? 0));
   }
 
   /** A client may remove a row's children before the row. Without them, a port group would return without its drop rules. */

@@ -67,7 +67,7 @@ function revocationWarnings([first, ...others]: readonly TableRow[], isSkipped: 
 
 /** Returns the requested rows that came back or were replaced, and were then deleted again. That may have been on purpose. */
 function revokedRows(lost: LostRows, deletions: Deletions, live: LiveRows): TableRow[] {
-  const { rows, references } = deletions.transient;
+  const { rows, references } = deletions.transient();
   const missing = lost.requested.filter(({ table, row }) => live.tables.get(table)?.has(row._uuid) !== true);
   const newer = asLiveRows([...rows.values()], live);
   const conflicts = findConflicts(lost, missing, [...lost.incoming, ...references], newer);

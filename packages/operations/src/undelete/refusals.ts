@@ -1,5 +1,6 @@
 /** Why no row was chosen to be brought back, or only an older state of it. */
 import type { StreamState } from "@ovnha/backup/internal";
+import { NO_CLIENT } from "@ovnha/cluster/internal/core";
 import type { FoundRow } from "@ovnha/dbfile";
 import type { AnyRow } from "@ovnha/client/core";
 import { timeText } from "../planners/recover/time-text.ts";
@@ -88,7 +89,9 @@ export function noDeletions(selection: {
   const by = client === undefined ? "" : ` by the client ${JSON.stringify(client)}`;
   const text = `no deletion of ${tables?.join(" or ") ?? "any"} rows${by} was found in ${where}`;
   const unrecorded =
-    client === undefined ? "" : ". The continuous backup records no clients, so it is searched only without --client";
+    (client ?? NO_CLIENT) === NO_CLIENT
+      ? ""
+      : ". The continuous backup records no clients, so it is not searched for a named client";
   const remedy = `run \`ovnha doctor\`, which lists recent mass deletions, or pass a copy of a member's database file to --from${unrecorded}`;
   return { code: "NOT_FOUND", text, remedy };
 }

@@ -1,25 +1,27 @@
 /** Searches the members' logs and the continuous backup for the deletions of a transaction or a period, and plans their return. */
-import { isContinuous } from "@ovnha/backup/internal";
+import type { CatalogueEntry } from "@ovnha/backup";
+import { isContinuous, type SiteCatalogue } from "@ovnha/backup/internal";
 import { commentText, isByClient, programOf } from "@ovnha/cluster/internal";
+import { NO_CLIENT } from "@ovnha/cluster/internal/core";
 import type { DatabaseContent, DbFile } from "@ovnha/dbfile";
-import { eachChange, type TransactionFacts } from "@ovnha/dbfile/internal";
+import { eachChange, type RowSides, type TransactionFacts } from "@ovnha/dbfile/internal";
 import { neutronUndeleteWarning } from "../../planners/neutron.ts";
 import { timeText } from "../../planners/recover/time-text.ts";
 import { FileSearch, type OpenedFile, stateAt } from "../../survey/edge/member-logs.ts";
 import { hasNeutronKeys } from "../../survey/edge/neutron-keys.ts";
 import { placesOf } from "../../survey/edge/places.ts";
-import { type DeletedRow, Deletions } from "../deletions.ts";
+import { ARRIVAL_MS, type DeletedRow, Deletions } from "../deletions.ts";
 import { neededColumns, tagWarnings } from "../plan.ts";
 import { planBulk } from "../plan-bulk.ts";
 import { gapWarnings, noDeletions, refusal } from "../refusals.ts";
 import { countForeignRows, DATABASE, type LiveDatabase, readLive } from "./live.ts";
 import type { DeletionsRequest, Planned, SearchContext, SearchResult } from "./request.ts";
 
-/** The continuous backup dates a transaction when it arrives, so a time from a member's log is slightly earlier. In ms. */
-const ARRIVAL_MS = 500;
 const CLIENTS_MAX = 5;
 
 const STOP_FIRST = "first stop the client that deleted these rows, or it will delete them again";
+const TOO_MANY_LATER =
+  "there were too many later changes to read them all, so check the plan for rules that were recreated and then revoked";
 
 /** What the files that were read so far have shown. */
 type Findings = {
@@ -50,11 +52,10 @@ export async function planDeletions(context: SearchContext, request: DeletionsRe
     return (isComplete && !opened.isBehind && from === undefined) || undefined;
   }, signal);
   // Only a log has the clients' comments and the cluster's indexes.
-  const continuous = catalogue
-    .history()
-    .filter((file) => isContinuous(file) && transaction === undefined && client === undefined)
-    .filter(({ startMs, endMs }) => startMs <= untilMs + ARRIVAL_MS && endMs >= sinceMs)
-    .sort((a, b) => b.startMs - a.startMs);
+  const needsLog = transaction !== undefined || (client ?? NO_CLIENT) !== NO_CLIENT;
+  const continuous = needsLog
+    ? []
+    : continuousSince(catalogue, sinceMs).filter(({ startMs }) => startMs <= untilMs + ARRIVAL_MS);
   const files = from === undefined ? continuous.map(({ path }) => path) : catalogue.ownFirst(from);
   if (from !== undefined || !(await search.inLogs(placesOf(database.site, undefined, signal), situation)))
     await search.inFiles(files);
@@ -62,8 +63,48 @@ export async function planDeletions(context: SearchContext, request: DeletionsRe
     findings.warnings.add(
       `the history begins at ${timeText(findings.beginsMs)}, so earlier deletions are not included`,
     );
+  const paths = findings.places.filter((place) => files.includes(place));
+  const unread = paths.length === 0 ? [] : await addLaterChanges(findings, context, request, files);
   const plan = await planFindings(findings, database, request);
-  return { plan, unread: search.unread, paths: findings.places.filter((place) => files.includes(place)) };
+  return { plan, unread: [...search.unread, ...unread], paths };
+}
+
+/** Returns the files of the continuous backup that end after a moment, the most recent first. */
+function continuousSince(catalogue: SiteCatalogue, sinceMs: number): CatalogueEntry[] {
+  return catalogue
+    .history()
+    .filter((file) => isContinuous(file) && file.endMs >= sinceMs)
+    .sort((a, b) => b.startMs - a.startMs);
+}
+
+/**
+ * Reads the site's history from the first deletion until now, because a row may have been recreated and revoked after the end of
+ * the `searched` files. Returns why files were not read.
+ */
+async function addLaterChanges(
+  { deletions, warnings }: Findings,
+  { database, situation, catalogue }: SearchContext,
+  { from, signal }: DeletionsRequest,
+  searched: readonly string[],
+): Promise<string[]> {
+  const sinceMs = firstOf(deletions.rows.values())?.dateMs ?? 0;
+  const isWanted = ({ dateMs = 0 }: TransactionFacts): boolean => dateMs >= sinceMs;
+  const onChange = (by: TransactionFacts, row: RowSides): void => {
+    if (deletions.isFull) warnings.add(TOO_MANY_LATER);
+    else deletions.add(by, row, false);
+  };
+  const search = new FileSearch(async ({ file, about, beginsMs = Number.POSITIVE_INFINITY, isBehind }) => {
+    if (about.name !== DATABASE) return undefined;
+    await eachChange(file, { isWanted, onChange }, { signal });
+    return (beginsMs <= sinceMs && !isBehind) || warnings.has(TOO_MANY_LATER) || undefined;
+  }, signal);
+  const files = continuousSince(catalogue, sinceMs)
+    .filter((file) => !searched.includes(file.path) && catalogue.identifyBackup(file).answer !== "no")
+    .map(({ path }) => path);
+  // Without `from`, the logs have been read already.
+  if (from === undefined || !(await search.inLogs(placesOf(database.site, undefined, signal), situation)))
+    await search.inFiles(files);
+  return search.unread;
 }
 
 async function addDeletions(findings: Findings, opened: OpenedFile, request: DeletionsRequest): Promise<void> {

@@ -11,7 +11,7 @@ import type { NamedRow, UndeleteChanges } from "../plan.ts";
 import type { LiveDatabase } from "./live.ts";
 
 type CommonRequest = Pick<SiteSurveyOptions, "history" | "accepted" | "records" | "signal"> & {
-  /** The files to search in place of the members' logs and the site's backups: in this order, but the site's own data first. */
+  /** The files to take the rows from, in place of the members' logs and the site's backups: in this order, but the site's own data first. */
   readonly from?: readonly string[] | undefined;
   readonly accept?: readonly UndeleteRisk[] | undefined;
 };
