@@ -9,12 +9,21 @@ type Remote = { readonly database: string; readonly remote: string; readonly at:
 export function sharedRemotes({ members }: Site): Mistake[] {
   const first = new Map<string, SiteMember>();
   return members.flatMap(remotesOf).flatMap(({ database, remote, at, member }) => {
+    if (isPlaceholder(member)) return [];
     const id = `${database} ${destinationOf(remote, member)}`;
     const other = first.getOrInsert(id, member);
     if (other === member) return [];
     const message = `has the same client address for ${database} as ${other.name} (${remote}); give each member the address of its own server`;
     return [{ path: ["members", at], message }];
   });
+}
+
+/**
+ * Part of the stored format: up to 0.6.0, `ovnha init` named each further server of one host after its Raft address, and repeated the
+ * first server's client address for it. Those files still open.
+ */
+function isPlaceholder({ name, addresses }: SiteMember): boolean {
+  return Object.values(addresses).includes(name);
 }
 
 function remotesOf(member: SiteMember, at: number): Remote[] {
