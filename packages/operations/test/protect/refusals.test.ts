@@ -85,13 +85,14 @@ describe("on hosts that answer as given", () => {
     expect(found.some(({ code }) => code === "no-guard")).toBe(isMissing);
   });
 
+  const WITH_NODE = `${SYSTEMD}node v26.15.1\n`;
   const KEEPER = "active ovnha-keep.service\n";
   const TIMER = "active ovnha-backup.timer\n";
   const unitsFor = (file: string): string =>
     `text:ovnha-keep.service Environment=OVNHA_SITE=${file}\ntext:ovnha-backup.service .\ntext:ovnha-backup.timer .\n`;
 
   async function unprotected(member: string, here: string, backups?: string): Promise<Record<string, string>> {
-    answer(SYSTEMD + member, `${SYSTEMD}${here}active ovnha-continuous-backup.service\n`);
+    answer(WITH_NODE + member, `${WITH_NODE}${here}active ovnha-continuous-backup.service\n`);
     const memory = new SiteMemory(site, join(folder, "state"));
     // A keeper that was stopped leaves its last decision behind.
     vi.spyOn(memory, "lastDecision").mockResolvedValue({} as never);
@@ -124,7 +125,7 @@ describe("on hosts that answer as given", () => {
     ["text:ovnha-continuous-backup.service .\n", { text: expect.stringContaining("enable --now ovnha-continuous") }],
     ["active ovnha-continuous-backup.service\n", undefined],
   ])("with %j, the advice about a continuous backup is %j", async (state, advice) => {
-    answer(SYSTEMD + state);
+    answer(WITH_NODE + state);
     const cluster = {
       ...site,
       members: ["m1", "m2", "m3"].flatMap((name) => site.members.map((member) => ({ ...member, name }))),
