@@ -177,7 +177,11 @@ export class DeletionSearch {
     });
     const parts = affected.filter(({ belongs }) => belongs).sort((a, b) => b.gone.length - a.gone.length);
     const transactions = [...new Set(parts.flatMap(({ changes }) => changes.map((one) => one.transaction)))];
-    const comment = transactions.find(({ atMs }) => atMs === sinceMs)?.comment;
+    // A deletion that has been undone does not explain the rows that are reported.
+    const [first] = event
+      .flatMap(({ changes }) => changes.filter(({ deleted }) => deleted.some(({ isBack }) => !isBack)))
+      .sort((a, b) => a.transaction.atMs - b.transaction.atMs);
+    const comment = first?.transaction.comment;
     const paths = new Set(transactions.map(({ path }) => path));
     const rows = parts.flatMap(({ table, gone }) => gone.map(({ uuid }) => ({ table, uuid })));
     const deletion: MassDeletion = {
