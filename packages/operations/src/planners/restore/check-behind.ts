@@ -70,7 +70,7 @@ function checkLogs(
   // The member that is furthest ahead has all the entries that the others would lose.
   const applied = Math.max(0, ...servers.map((server) => server.index ?? 0));
   const ahead = servers.find((server) => server.index === applied);
-  // Whoever takes a working cluster back to a moment has asked to discard its later entries.
+  // A point-in-time restore of a working cluster is meant to discard its later entries.
   const isAtMoment = source.gaps !== undefined && current[key].quorum !== "lost";
   if (ahead !== undefined && index !== undefined && applied > index && !isAtMoment)
     report(
