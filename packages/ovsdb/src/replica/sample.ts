@@ -22,7 +22,8 @@ export function sampleRows(store: TableStore): SampledRow[] {
         const type = schema.columns.get(column)?.type;
         const value: unknown = row[column];
         if (typeof value === "number" && indexed.has(column)) numbers.push([column, "==", value]);
-        if (type?.key.type !== "string") continue;
+        // Many rows share each value of an enumeration, such as the type of a datapath.
+        if (type?.key.type !== "string" || type.key.enum !== undefined) continue;
         if (typeof value === "string" && value !== "") names.push([column, "==", value]);
         else if (type.value?.type === "string" && value instanceof Map && value.size > 0)
           labels.push([column, "includes", ["map", [...value]]]);

@@ -178,15 +178,7 @@ describe.skipIf(realOvs() === "skip").concurrent("a new cluster", () => {
       for (const name of names) await nbctl(north.remote, "--wait=sb", "ls-add", name);
       await nbctl(north.remote, "--wait=sb", "sync");
     };
-    // OVN 26.03 assigns many of the same tunnel keys again, unless switches were deleted. The client accepts such a refill.
-    const repeatsKeys = Number(/\d+/.exec(await nbctl(north.remote, "--version"))?.[0]) >= 26;
-    const deleted = NAMES.map((name) => `deleted_${name}`);
-    if (repeatsKeys) await addSwitches(north.remote, deleted);
     await refill(NAMES);
-    if (repeatsKeys) {
-      await nbctl(north.remote, ...deleted.flatMap((name) => ["--", "ls-del", name]));
-      await refill([]);
-    }
     await using db = await openDatabase("OVN_Southbound", { remote: south.remote, backoff: BACKOFF });
     const datapaths = (await db.replicate({ Datapath_Binding: true })).table("Datapath_Binding");
     const uuids = (): string[] => [...datapaths].map(({ _uuid }) => _uuid);
@@ -249,6 +241,21 @@ describe.skipIf(realOvs() === "skip").concurrent("a new cluster", () => {
       expect(await db.select("Host")).toHaveLength(1);
     },
   );
+
+  test("is refused if its rows share only the value of an enumeration with the known ones", async () => {
+    await using cluster = await startCluster({ schema: LAB, members: 1 });
+    await using db = await openDatabase("Lab", { remote: cluster.remote, backoff: BACKOFF });
+    await db.replicate({ Host: ["level", "labels"] });
+    await db.transact((tx) => void tx.insert("Host", { level: "low", labels: new Map([["rack", "1"]]) }));
+    const schema = join(temporaryFolder(), "lab.ovsschema");
+    writeFileSync(schema, JSON.stringify(LAB));
+    await recreate(cluster, schema);
+    const insert = { op: "insert", table: "Host", row: { level: "low" } };
+    await ovsdbClient(["transact", cluster.remote, JSON.stringify(["Lab", insert])]);
+    const { attempts } = db.status;
+    await waitFor(() => db.status.attempts > attempts + 1 || db.status.state === "ready", { what: "a check" });
+    expect(db.status.reasons[0]?.detail).toMatch(/only 0 of 1 rows/);
+  });
 });
 
 describe.skipIf(realOvs() === "skip").concurrent("a server without a cluster ID", () => {
