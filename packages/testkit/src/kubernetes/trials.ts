@@ -12,12 +12,13 @@ import { ALL_WIPED } from "./all-wiped.ts";
 import { CHART } from "./chart.ts";
 import { foundingStory, powerCut, reinstall } from "./damage.ts";
 import { DEPLOYED } from "./deployed.ts";
-import { EMPTY_FILES } from "./empty-files.ts";
+import { EMPTY_FILES, NOTHING_LEFT } from "./empty-files.ts";
 import { HELD, mustShow } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import { LEADER_CHECKER } from "./leader-checker.ts";
 import { DISK_GUARD, GUARD_AFTER_SPLIT } from "./disk-guard.ts";
+import { MASS_DELETION } from "./mass-deletion.ts";
 import { NEW_CLUSTER } from "./new-cluster.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
@@ -94,6 +95,8 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   },
   "one-master": ONE_MASTER,
   "empty-files": EMPTY_FILES,
+  "nothing-left": NOTHING_LEFT,
+  "mass-deletion": MASS_DELETION,
   "first-wiped": { about: "master1 comes back with an empty folder", damage: (lab) => reinstall(lab, "master1") },
   "last-wiped": { about: "master3 comes back with an empty folder", damage: (lab) => reinstall(lab, "master3") },
   replace: {
