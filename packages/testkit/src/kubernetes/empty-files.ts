@@ -26,7 +26,8 @@ export const NOTHING_LEFT: Trial = {
   install: async () => {},
   damage: (lab) => emptyFiles(lab, { master1: KEYS, master2: KEYS, master3: KEYS }),
   async act(lab, oracle) {
-    assert.match((await lab.operator.ovnha(["doctor"])).output, /ovnha\s+recover/);
+    const { output } = await lab.operator.ovnha(["doctor"]);
+    assert.match(output.replace(/\s+/g, " "), / Cause .*a database file is empty.* ovnha recover/i);
     const refusal = await lab.operator.ovnha(RECOVER);
     assert.notEqual(refusal.code, 0, "ovnha recover has not asked for consent");
     const flags = /^ +ovnha recover (--accept .*)/m.exec(refusal.output)?.[1];

@@ -1,16 +1,17 @@
 /** Checks an examination's advice against the planners, as `ovnha doctor` does. */
-import type { FoundNotice } from "@ovnha/cluster/core";
+import type { FoundNotice, Verdict } from "@ovnha/cluster/core";
 import type { Site } from "@ovnha/cluster/internal/core";
 import { withWorkloads } from "@ovnha/cluster";
 import { checkTasks, type Refusal } from "../../planners/check-advice.ts";
 import { planConversion } from "../../convert/edge/plan.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";
-import { outlineRecovery, type RecoveryPlan } from "../../planners/recover/plan.ts";
+import { outlineRecovery } from "../../planners/recover/plan.ts";
+import { withFileFindings } from "../file-findings.ts";
 import { choresOf, mayNeedRecovery, type NextStep, plannedStep, refusedStep, unplannedStep } from "../next-step.ts";
 import { checkRemedies } from "../remedies.ts";
 import type { Examination } from "./examination.ts";
 import { prepareRecovery } from "./prepare-recovery.ts";
-import type { RecoveryRequest } from "./recovery-request.ts";
+import type { PreparedRecovery, RecoveryRequest } from "./recovery-request.ts";
 
 export type AdviseOptions = Pick<RecoveryRequest, "env" | "variationsMax" | "signal"> & {
   /** The directory with the site's saved state. Default: `stateFolder(site)`. */
@@ -41,14 +42,15 @@ export async function adviseNextStep(
 ): Promise<AdvisedExamination> {
   const { observation, before: history, operations } = examination;
   if (operations.length > 0) return examination;
-  const planned = await findNextStep(site, examination, options);
+  const { step: planned, verdict = examination.verdict } = await findNextStep(site, examination, options);
   const nextStep = planned && {
     ...planned,
     chores: choresOf(site, examination.verdict),
     tasks: checkTasks(planned.tasks, { site, observation, history }),
   };
   const conversionBlockers = await checkConversion(site, examination, options);
-  const remedies = checkRemedies(examination, { site, observation, history, nextStep, conversionBlockers });
+  const facts = { site, observation, history, nextStep, conversionBlockers };
+  const remedies = checkRemedies({ verdict, notices: examination.notices }, facts);
   return { ...examination, ...remedies, nextStep };
 }
 
@@ -68,32 +70,38 @@ async function checkConversion(
   }
 }
 
+/** `verdict` replaces that of the examination, if helper pods have read the files. */
+type Planned = { readonly step?: NextStep; readonly verdict?: Verdict };
+
 async function findNextStep(
   site: Site,
   { health, observation, before, verdict, notices }: Examination,
   options: AdviseOptions,
-): Promise<NextStep | undefined> {
-  if (health === "ok") return undefined;
+): Promise<Planned> {
+  if (health === "ok") return {};
   const outline = outlineRecovery(site, observation, { history: before });
-  if (!mayNeedRecovery(verdict, notices, outline)) return undefined;
+  if (!mayNeedRecovery(verdict, notices, outline)) return {};
   const needsPods = site.members.some(({ tools }) => tools.kind === "pod");
   if (needsPods && (options.mayStartPods !== true || notices.some(precedesRecovery)))
-    return unplannedStep(verdict, outline);
+    return { step: unplannedStep(verdict, outline) };
 
   const { signal, timeoutMs = 90_000, onProgress } = options;
   const deadline = AbortSignal.timeout(timeoutMs);
   onProgress?.(`${needsPods ? "starting helper pods, and " : ""}checking whether a recovery would work …`);
   const limited = { ...options, signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]) };
-  const step = await simulatedPlan(site, limited).then(
-    (plan) => plannedStep(verdict, plan),
-    (error: Error) => {
+  const planned = await simulatedRecovery(site, limited).then(
+    ({ plan, examination }): Planned => {
+      const complete = needsPods ? withFileFindings(verdict, examination.verdict) : verdict;
+      return { step: plannedStep(complete, plan), verdict: complete };
+    },
+    (error: Error): Planned => {
       if (signal?.aborted === true) throw error;
       // A recovery would fail with the same error, and the diagnosis must not be lost over it.
-      return refusedStep(verdict, [{ code: "NOT_HEALTHY", text: error.message }]);
+      return { step: refusedStep(verdict, [{ code: "NOT_HEALTHY", text: error.message }]) };
     },
   );
   // An interrupted survey can mistake the interruption for an unreachable host.
-  return deadline.aborted ? unplannedStep(verdict, outline) : step;
+  return deadline.aborted ? { step: unplannedStep(verdict, outline) } : planned;
 }
 
 /** Returns whether a notice already names the next step, so that helper pods would only delay the answer. */
@@ -102,8 +110,8 @@ function precedesRecovery({ code, severity, command }: FoundNotice): boolean {
   return code === "master-replacement" && severity !== "info" && command.join(" ") !== "ovnha recover";
 }
 
-async function simulatedPlan(site: Site, options: AdviseOptions): Promise<RecoveryPlan> {
+async function simulatedRecovery(site: Site, options: AdviseOptions): Promise<PreparedRecovery> {
   const { env, variationsMax, signal, onNote } = options;
   const request = { stateFolder: options.stateFolder ?? stateFolder(site), env, variationsMax, signal };
-  return (await prepareRecovery(await withWorkloads(site, { signal, onNote }), request)).plan;
+  return await prepareRecovery(await withWorkloads(site, { signal, onNote }), request);
 }
