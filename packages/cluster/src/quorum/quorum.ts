@@ -277,7 +277,7 @@ export function followsLeader({ voices, timerMs }: DatabaseView, { status }: Mem
   if (status.state === "leaving cluster" && ageMs > timerMs) return false;
   if (named?.role === undefined || named.role === "leader") return true;
   // A former leader stays in its term while its pre-vote fails.
-  if (status.state === "joining cluster") return false;
+  if (status.state === "joining cluster" || status.state === "leaving cluster") return false;
   // Its answer may be from just before its election.
   const ahead = (named.term ?? 0) - (status.term ?? 0);
   return ahead < 0 || (ahead === 0 && named.role === "candidate");

@@ -3,6 +3,8 @@ import { describe, expect, it } from "vitest";
 import { type FileFacts, type History, track } from "@ovnha/cluster/core";
 import { emptyHistory } from "@ovnha/cluster/internal/core";
 import { renderPlan, type RecoveryPlan, renderRunbook, runbook } from "../../src/index.ts";
+import { judge } from "../../src/survey/conditions.ts";
+import { NB, observed, State } from "../rehearse/states.ts";
 import { BY_HAND } from "../support/planned.ts";
 import {
   actsOf,
@@ -222,6 +224,11 @@ describe("a member that was told to leave", () => {
     expect(actsOf(plan)).toEqual(["restart.sb.node3", "start.sb.node1", "start.sb.node2"]);
     expect(takenBy(plan)).toEqual([]);
     expect(plan.steps[0]?.after).toMatchObject([{ condition: { type: "staying", database, member: nameOf(3) } }]);
+  });
+
+  it("is no sign of a quorum if the leader that it names has become a candidate", () => {
+    const state = new State(3, NB, "3.3.0").with("leaving", 1).with("isolated", 3);
+    expect(judge(observed(state)).get(NB)?.verdict.quorum.state).toBe("no");
   });
 
   it("is one of two: both are restarted first", () => {
