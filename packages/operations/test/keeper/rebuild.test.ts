@@ -55,7 +55,11 @@ describe("while a host is dead", () => {
   });
 
   test("no server is started if only that host can have the last commit", () => {
-    expect(last(oneStopped, { history: seen(LAST + 1) }).code).toBe("voters-have-last-commit");
+    const saved = last(oneStopped, { history: seen(LAST + 1) });
+    expect(saved).toMatchObject({ state: "needs-person", code: "members-visible" });
+    expect(JSON.stringify(saved)).toContain("a start would overwrite the newer writes on m3");
+    const polled = { observed: { [CLUSTER]: rebuiltCluster(LAST + 1, 0) } };
+    expect(last(oneStopped, polled).code).toBe("voters-have-last-commit");
   });
 
   test("the cluster that the keeper has recorded is not stopped for a larger file of another one", () => {

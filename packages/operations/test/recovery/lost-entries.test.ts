@@ -13,7 +13,7 @@ import { readSource } from "../../src/survey/edge/source.ts";
 import { LAST, seen } from "../keeper/rounds.ts";
 import { CLUSTER, NB, type State } from "../rehearse/states.ts";
 import { backupDirectory, writeStream } from "../survey/stream-files.ts";
-import { plan, site, surveyOf } from "./surveys.ts";
+import { acts, DAY_MS, plan, site, surveyOf } from "./surveys.ts";
 
 const LOST = LAST + 40;
 const AHEAD = { commitIndex: LOST, lastIndex: LOST };
@@ -49,6 +49,38 @@ async function remedies(
   const { questions } = plan(await new SiteFiles(placesOf({ ...site, backups }, undefined, undefined)).add(survey));
   return questions.filter(({ text }) => text.startsWith("[nb]")).map(({ remedy = "" }) => remedy);
 }
+
+describe("a start of rolled-back members while the last one is unreachable", () => {
+  const fault = (state: State): State =>
+    state.database === NB ? state.with("old", 1, 2).with("unreachable", 3) : state;
+
+  test("needs consent if the saved state has a later commit", () => {
+    const survey = surveyOf(fault, { history: seen(2, 7) });
+    const refused = plan(survey);
+    expect(acts(refused)).toEqual([]);
+    expect(refused.blockers.map(({ code }) => code)).toEqual(["MEMBER_UNREACHABLE", "NEWER_FILE"]);
+    const accepted = plan(survey, { accept: ["NEWER_FILE"] });
+    expect(acts(accepted)).toEqual(["start.nb.m1", "start.nb.m2"]);
+    expect(accepted.losses).toEqual(["[nb] the committed log entries that only m3 can still have"]);
+  });
+
+  test("needs none if they have the last commit", () => {
+    expect(acts(plan(surveyOf(fault, { history: seen(2, 6) })))).toEqual(["start.nb.m1", "start.nb.m2"]);
+  });
+
+  test.each([
+    ["a moment", 20_000],
+    ["a day", DAY_MS],
+  ])("needs consent without saved state if a backup from %s ago has more entries", async (_, atMs) => {
+    const backups = backupDirectory();
+    writeStream(backups, { snapshotIndex: 1, index: LOST });
+    const survey = surveyOf(fault);
+    const later = { ...survey, observation: { ...survey.observation, startedMs: atMs, endedMs: atMs } };
+    const refused = plan(await new SiteFiles(placesOf({ ...site, backups }, undefined, undefined)).add(later));
+    expect(acts(refused)).toEqual([]);
+    expect(refused.blockers.map(({ code }) => code)).toContain("NEWER_FILE");
+  });
+});
 
 describe("recover", () => {
   test("names the continuous file with the lost writes, and no plain restore", async () => {

@@ -13,6 +13,7 @@ import { guardNewerFile } from "./newer-file.ts";
 import { chooseRejoins, limitRemovals } from "./rejoins.ts";
 import { ask, type MemberRepair, questionsOf, serversOf } from "./repair.ts";
 import { findStaleIds } from "./stale-ids.ts";
+import { findUnreadEntries } from "./unread-entries.ts";
 
 export function keepCluster(diagnosis: Diagnosis): Outcome {
   const { leader, listed } = diagnosis;
@@ -47,17 +48,26 @@ function restoreQuorum(diagnosis: Diagnosis): Outcome {
   );
   if (losesCommits) return refuse(diagnosis, questions);
 
+  // A running majority overwrites such entries whether or not anything is started.
+  const unread = isMajorityRunning ? undefined : findUnreadEntries(diagnosis, winner);
+  if (unread !== undefined && !unread.isAccepted) return refuse(diagnosis, [...questions, unread.question]);
+
   const starts = startsInOrder(repairs);
   const startFirst = startsBeforeElection(diagnosis, winner, starts);
   // Without another voter, waiting cannot lead to an election.
-  if (startFirst.length === 0 && judged.verdict.quorum.state === "no")
+  if (startFirst.length === 0 && (judged.verdict.quorum.state === "no" || !mayMeet(diagnosis, running)))
     return refuse(diagnosis, [...questions, brokenLinks(diagnosis, running)]);
   if (starts.length === 0 && !isMajorityRunning) return refuse(diagnosis, questions);
-  return repairMembers(diagnosis, repairs, startFirst);
+  const outcome = repairMembers(diagnosis, repairs, startFirst);
+  return unread === undefined ? outcome : { ...outcome, losses: [...outcome.losses, unread.loss] };
 }
 
 /** Plans the changes to a cluster that has a leader, or that gets one by starting `startFirst`. */
-function repairMembers(diagnosis: Diagnosis, repairs: readonly MemberRepair[], startFirst: readonly Server[]): Outcome {
+function repairMembers(
+  diagnosis: Diagnosis,
+  repairs: readonly MemberRepair[],
+  startFirst: readonly Server[],
+): Extract<Outcome, { readonly kind: "repair" }> {
   const starts = startsInOrder(repairs);
   const voters = [...new Set([...runningVoters(diagnosis), ...starts])];
   const stale = findStaleIds(diagnosis);
@@ -156,6 +166,20 @@ function hasBrokenLink(situation: Situation, server: Server): boolean {
   if (situation.leader !== undefined || line === undefined) return false;
   const silentTo = voterOf(situation, line)?.silentTo ?? [];
   return situation.servers.some((other) => silentTo.includes(other.name) && !hasFailed(situation, other));
+}
+
+/**
+ * Returns whether one of the running voters may have links to a majority of the listed servers. The quorum's state does not tell,
+ * because it can count a server whose removal is already in the newest log.
+ */
+function mayMeet(situation: Situation, running: readonly Server[]): boolean {
+  const { listed } = situation;
+  const isSilentTo = (server: Server, { name }: Server): boolean =>
+    listed.some((line) => isListedAs(server, line) && voterOf(situation, line)?.silentTo.includes(name));
+  return running.some((candidate) => {
+    const apart = running.filter((other) => isSilentTo(other, candidate) && isSilentTo(candidate, other));
+    return listed.length - apart.length >= majorityOf(listed.length);
+  });
 }
 
 function brokenLinks(situation: Situation, servers: readonly Server[]): PlanFinding {
