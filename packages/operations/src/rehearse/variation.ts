@@ -92,12 +92,17 @@ class Trial {
     this.#draw = draw;
     const own = known.map((database) => new Stage(database, draw));
     this.#stages = [...own, ...beside.map((database) => new Stage(database, draw))];
+    // What a pending request to leave does to the quorum is not the plan's doing.
+    for (const { world, members } of own)
+      if (members.some(({ isLeaving }) => isLeaving)) world.run(ROUNDS.before * world.roundMs);
     this.#before = own.map((stage) => [stage, standingOf(stage, ROUNDS.before)]);
     this.#northd = new Northd(site, plan, this.#stages, knowledge, task.state !== undefined);
     this.#checker = new Checker(site, this.#stages, plan.databases);
     this.#guarded = this.#before.flatMap(([stage, { working }]) => {
       const { own = "" } = stage.clusters;
-      const hasLeader = stage.members.some(({ leads, file }) => leads === true && file?.clusterId === own);
+      const hasLeader = stage.members.some(
+        ({ leads, isLeaving, file }) => leads === true && isLeaving !== true && file?.clusterId === own,
+      );
       return !stopsAll(plan) && hasLeader && working.has(own) ? [stage] : [];
     });
   }

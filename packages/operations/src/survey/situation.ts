@@ -23,6 +23,7 @@ import { type Identity, identify, type SurveyedDatabase } from "./own-cluster.ts
 import { listedByAuthority, withProtocolInUse } from "./protocol.ts";
 import { findRelays, markRelays } from "./relays.ts";
 import {
+  isLeaving,
   isListedAs,
   isSameAddress,
   isWhole,
@@ -52,7 +53,7 @@ export interface Situation extends Identity {
   readonly siteRecord: SiteRecord | undefined;
   /** The newest acceptance on the members. */
   readonly acceptance?: Acceptance | undefined;
-  /** The leader, if it has a quorum. */
+  /** The leader, if it has a quorum. One that is leaving does not count: it tells clients that it is disconnected, and soon resigns. */
   readonly leader: Server | undefined;
   /** The valid list of members: that of the leader, or else that of the newest log. */
   readonly listed: readonly Listed[];
@@ -122,7 +123,8 @@ function situationOf(
   if (judged === undefined) return undefined;
   const ours = found.filter((server) => clusterId !== undefined && server.clusterId === clusterId);
   const hasQuorum = ["yes", "presumed", "at-risk", "own"].includes(judged.verdict.quorum.state);
-  const leader = hasQuorum ? ours.find(({ name }) => name === judged.view.leader?.member) : undefined;
+  const elected = hasQuorum ? ours.find(({ name }) => name === judged.view.leader?.member) : undefined;
+  const leader = elected !== undefined && isLeaving(elected) ? undefined : elected;
   const authority = leader ?? ours.filter(({ listed }) => listed.length > 0).sort(newestFirst)[0];
   const whole = ours.flatMap(({ id = "", address = "", listed }) => [{ id, address }, ...listed]).filter(isWhole);
   const listed = (authority?.listed ?? []).map(

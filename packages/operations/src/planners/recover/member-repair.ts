@@ -10,7 +10,7 @@ import { isDeclaredStopped } from "../../survey/stopped.ts";
 import { ask, isBlockedBy, type MemberRepair } from "./repair.ts";
 import { ROOM_BYTES } from "../../steps/disk-needs.ts";
 import { isOneWorkload, lists } from "../../survey/clusters.ts";
-import { isListedAs, isSameAddress, namesOf, type Server } from "../../survey/server.ts";
+import { isLeaving, isListedAs, isSameAddress, namesOf, type Server } from "../../survey/server.ts";
 import {
   hasFinding,
   isHeard,
@@ -75,7 +75,7 @@ function repairByIdentity(situation: Situation, server: Server): MemberRepair {
 
 function repairOfMember(situation: Situation, server: Server): MemberRepair {
   const { leader } = situation;
-  const { state, view, file } = server;
+  const { state, file } = server;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
   const sound = situation.servers.filter(
     (other) =>
@@ -91,12 +91,11 @@ function repairOfMember(situation: Situation, server: Server): MemberRepair {
   if (isOutdatedForGuard(situation, server)) return { server, kind: "rejoin", problem: "outdated database file" };
   // The server would refuse such a file at every start.
   const isUnlisted = file?.serverId !== undefined && file.servers !== undefined && !(file.serverId in file.servers);
-  if (state === "stopped" && leader !== undefined && isUnlisted)
+  if (state === "stopped" && isUnlisted)
     return { server, kind: "rejoin", problem: "missing from the Raft configuration in its own file" };
   if (state !== "answers") return { server, kind: "start", problem: state === "hung" ? "hung" : "down" };
-  // Before 3.6 it starts no election, and it leaves as soon as there is a leader. A restart cancels the request.
-  if (view.status?.state === "leaving cluster" && leader === undefined)
-    return { server, kind: "start", problem: "stuck leaving the cluster" };
+  // Before 3.6 it starts no election, and later versions resign after each one that they win. A restart cancels the request.
+  if (isLeaving(server) && leader === undefined) return { server, kind: "start", problem: "stuck leaving the cluster" };
   if (
     isInconsistent(server) ||
     (has("storage-inconsistent") && leader?.view.seen.storage?.ok === true && leader.view.seen.storage.value.ok)

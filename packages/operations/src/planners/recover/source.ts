@@ -36,7 +36,8 @@ export function chooseSource(situation: Situation): Chosen {
     .filter(
       ({ file, flaw }) => flaw === undefined && file?.format === "clustered" && family.includes(file.clusterId ?? ""),
     )
-    .sort(newestFirst)
+    // The file of a joining server has no log yet as far as its status shows, so the plan simulation could not follow it.
+    .sort((a, b) => newestFirst(a, b) || Number(a.isJoining) - Number(b.isJoining))
     .map(
       (server): Ranked => ({ source: server, generation: family.indexOf(server.file?.clusterId ?? ""), ...server.log }),
     );
