@@ -3,11 +3,11 @@ import { drawsOf } from "@ovnha/simulator/internal/core";
 import { failureLines, followAdvice } from "@ovnha/testkit/advice/driver";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { FAULTS, type Fault, NB, State } from "../rehearse/states.ts";
+import { addressOf, type Fault, idOf, NB, State } from "../rehearse/states.ts";
 import { SimulatedSite } from "./simulated-site.ts";
+import { expectWayOut, MEMBER_FAULTS, PREPARED } from "./way-out.ts";
 
-/** A simulated server with a torn file is just a dead one. */
-const NAMES = (Object.keys(FAULTS) as Fault[]).filter((name) => name !== "torn");
+const NAMES: Fault[] = [...MEMBER_FAULTS, "power cut"];
 const PAIRS = NAMES.flatMap((first, index) => NAMES.slice(index).map((second) => ({ first, second })));
 
 /** The seed chooses the release, the two members, and all timing. */
@@ -22,27 +22,35 @@ it.each(CASES)("repairs $first on member $member and $second on the next, with $
   expect(failureLines(await followAdvice(site)), site.transcript.join("\n")).toEqual([]);
 });
 
-const MEMBER_FAULTS = NAMES.filter((name) => name !== "power cut");
 /** These leave no usable file on their member, so that the site often has no data at all. */
 const LOSSES: Fault[] = ["wiped", "deleted", "damaged", "rejoined", "bootstrap"];
 
 const memberFault = fc.oneof(fc.constantFrom(...LOSSES), fc.constantFrom(...MEMBER_FAULTS));
-/** If a majority is rolled back while the last member cannot be read, nothing shows that writes are missing. */
-const threeFaults = fc
-  .tuple(memberFault, memberFault, memberFault)
-  .filter((faults) => faults.toSorted().join() !== "old,old,unreachable");
+const threeFaults = fc.tuple(memberFault, memberFault, memberFault);
 
 it("ends in a database that commits, whichever fault each of the three members has", async () => {
-  const property = fc.asyncProperty(
-    threeFaults,
-    fc.constantFrom("3.1.0", "3.7.1"),
-    fc.nat(),
-    async (faults, version, seed) => {
-      const state = new State(3, NB, version);
-      for (const [index, fault] of faults.entries()) state.with(fault, index + 1);
-      const site = new SimulatedSite(state, seed);
-      expect(failureLines(await followAdvice(site)), site.transcript.join("\n")).toEqual([]);
-    },
-  );
-  await fc.assert(property, { numRuns: 100, examples: [[["wiped", "wiped", "wiped"], "3.1.0", 0]] });
+  const versions = fc.constantFrom("3.1.0", "3.7.1");
+  const property = fc.asyncProperty(threeFaults, versions, fc.nat(), fc.constantFrom({}, PREPARED), expectWayOut);
+  await fc.assert(property, { numRuns: 100 });
+});
+
+it.each<[string, ...Parameters<typeof expectWayOut>]>([
+  ["no member has a file", ["wiped", "wiped", "wiped"], "3.1.0", 0],
+  ["a member that cannot leave becomes the leader", ["cut", "full", "leaving"], "3.7.1", 0],
+  ["two members leave beside a second cluster", ["leaving", "leaving", "bootstrap"], "3.1.0", 0],
+  ["only a leaving member reaches both others", ["leaving", "cut", "none"], "3.3.0", 2478],
+  ["a leaving member still names the former leader", ["leaving", "none", "isolated"], "3.3.0", 2542],
+  ["a joining member has as long a log as the last voter", ["rejoined", "leaving", "none"], "3.5.1", 1946],
+  ["a majority was rolled back, and the last host returns", ["old", "old", "unreachable"], "3.1.0", 0],
+  ["a majority was rolled back, and the last server returns", ["old", "old", "unreachable"], "3.1.0", 0, PREPARED],
+])("finds a way out if %s", (_, ...situation) => expectWayOut(...situation));
+
+it("rebuilds a cluster whose quorum needs a server that was stopped while it was being added", async () => {
+  const servers = Object.fromEntries([1, 2, 3, 23].map((n) => [idOf(n), addressOf(n % 20)]));
+  const state = new State(3, NB).with("dead", 3);
+  const { log, ...file } = state.members[2]!.file!;
+  state.set(3, { file: { ...file, log, serverId: idOf(23) } });
+  for (const n of [1, 2]) state.log(n, { servers, lastIndex: log!.lastIndex + 1 });
+  const site = new SimulatedSite(state, 0);
+  expect(failureLines(await followAdvice(site)), site.transcript.join("\n")).toEqual([]);
 });

@@ -4,6 +4,7 @@ export const ASKS_TO = {
   repairNetwork: /\b(?:check|repair|fix|restore|open)\b[^.\n]*\b(?:network|firewall)/i,
   bringHostBack: /\bbring\b[^.\n]*\bback|\brestore\b[^.\n]*\baccess|\bmake\b[^.\n]*\breachable|when the host is back/i,
   saveAndRestore: /`(?:ovsdb-client backup|ovnha backup take)\b.*`ovnha restore (?:FILE|DIRECTORY)/,
+  keepNewerFile: /\bto keep the file of cluster \w+ on the stopped member/i,
   moveFileAway: /\bstop its server and move \S+ out of the data directory/,
   acceptCluster: /`ovnha accept\b|\bset expected\.clusterIds/,
   correctSiteFile:
