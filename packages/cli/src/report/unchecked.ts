@@ -12,8 +12,12 @@ const LABELS = {
   log: "the server logs",
   file: "the database files",
   deletions: "older deletions in the Northbound file",
+  history: "deletions before the last compaction",
 } as const;
-const FIND_DELETIONS = "If rows are missing, list them with `ovnha file diff BACKUP live`.";
+const REMEDIES: Partial<Record<keyof typeof LABELS, string>> = {
+  deletions: "If rows are missing, list them with `ovnha file diff BACKUP live`.",
+  history: "Only the continuous backup has them, so run doctor on the host or in the pod that keeps one.",
+};
 
 type Seen = Pick<Examination, "unchecked"> & {
   /** Only a healthy site has this. During a fault, the other commands' checks would distract from the remedy. */
@@ -38,7 +42,7 @@ function missingEvidence({ members }: Site, { unchecked = [] }: Seen): string[] 
   const access = members.every(({ tools }) => tools.kind === "none")
     ? "These checks need access to the hosts: create a site file with `ovnha init --ssh USER@HOST`."
     : "Check how the site file reaches these members, its paths, and your permissions there.";
-  const remedies = new Set(unchecked.map(({ what }) => (what === "deletions" ? FIND_DELETIONS : access)));
+  const remedies = new Set(unchecked.map(({ what }) => REMEDIES[what] ?? access));
   return [`${visibleLine(parts.join("; "))}. ${[...remedies].join(" ")}`];
 }
 

@@ -7,12 +7,13 @@ export interface Unchecked {
   /**
    * `status` is the output of `cluster/status`, `log` the server log, and `file` the database file with its disk. `deletions` means
    * that a readable Northbound file was not fully searched for mass deletions, because that would have taken too long.
+   * `history` means that the Northbound log was compacted, and that this machine has no continuous backup to search instead.
    */
-  readonly what: "status" | "log" | "file" | "deletions";
+  readonly what: "status" | "log" | "file" | "deletions" | "history";
   readonly members: readonly string[];
 }
 
-const IS_MISSING: Readonly<Record<Exclude<Unchecked["what"], "deletions">, (seen: MemberObservation) => boolean>> = {
+const IS_MISSING: Readonly<Record<"status" | "log" | "file", (seen: MemberObservation) => boolean>> = {
   status: (seen) => serverRowOf(seen)?.model === "clustered" && seen.status?.ok !== true,
   log: ({ logText }) => logText === undefined,
   file: (seen) => serverRowOf(seen)?.model !== "relay" && diskOf(seen)?.file === undefined,
@@ -27,7 +28,8 @@ export function findUnchecked({ databases }: Observation, changes: RecentChanges
   }));
   const northbound = databases.find(({ database }) => database === DATABASE_OF.nb)?.members ?? [];
   const deletions = { what: "deletions", members: unsearched(northbound, changes) } as const;
-  return [...missing, deletions].filter(({ members }) => members.length > 0);
+  const history = { what: "history", members: withoutHistory(changes) } as const;
+  return [...missing, deletions, history].filter(({ members }) => members.length > 0);
 }
 
 function unsearched(members: readonly MemberObservation[], changes: RecentChanges): string[] {
@@ -35,4 +37,9 @@ function unsearched(members: readonly MemberObservation[], changes: RecentChange
   if (searched.length > 0) return searched.filter(({ isCut }) => isCut).map(({ place }) => place);
   const readable = members.filter((seen) => serverRowOf(seen)?.connected === true && diskOf(seen)?.file !== undefined);
   return readable.map(({ member }) => member);
+}
+
+function withoutHistory(changes: RecentChanges): string[] {
+  const [log, continuous] = changes.searched.filter(({ database }) => database === DATABASE_OF.nb);
+  return log?.isCompacted === true && !log.isCut && continuous === undefined ? [log.place] : [];
 }

@@ -28,7 +28,7 @@ export type MassDeletion = {
     readonly untilMs: number;
     /** Undefined if the client has deleted no other rows in that period. */
     readonly tables: readonly string[] | undefined;
-    /** `none` excludes the clients that have named themselves in a comment. */
+    /** Names separated by commas. `none` means no comment, and `unknown` the part that is only in the continuous backup. */
     readonly client: string | undefined;
     /** The files of the continuous backup, if the deletion was found only there. */
     readonly from: readonly string[] | undefined;
@@ -51,6 +51,8 @@ export type SearchedLog = {
   readonly sinceMs: number | undefined;
   /** A member's log is too long, so its older transactions of the last 24 hours were not read. */
   readonly isCut: boolean;
+  /** A compaction has removed the earlier transactions from a member's Raft log, and they may be from the last 24 hours. */
+  readonly isCompacted: boolean;
 };
 
 /** A row that a transaction has created or deleted. */

@@ -105,6 +105,7 @@ async function summarize(reach: Reach, observation: Observation, database: strin
       place,
       sinceMs: transactions[0]?.atMs,
       isCut: own?.isCut === true && reachedMs > sinceMs,
+      isCompacted: place === own?.member && own.isCompacted && reachedMs > sinceMs,
     })),
   };
 }
