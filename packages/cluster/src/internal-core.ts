@@ -10,7 +10,7 @@ export { crashLoopOf, type LastError, lastErrorOf } from "./observe/crashes.ts";
 export { elapsedBetween, judgeTime, type Moment, momentOf, soundElapsedBetween } from "./observe/elapsed.ts";
 export { ofLastProcess, recentLines } from "./observe/log-lines.ts";
 export { ownWords } from "./observe/quoted-text.ts";
-export { NO_CLIENT } from "./observe/recent/transactions.ts";
+export { selectsUnknown, UNKNOWN_CLIENT } from "./observe/recent/transactions.ts";
 export { readServerAnswer, selectServer, serverQuestion } from "./observe/server-row.ts";
 export { roleOf } from "./observe/standalone.ts";
 export { clientRows, isClientTable } from "./identity/client-rows.ts";

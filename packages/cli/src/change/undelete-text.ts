@@ -51,7 +51,10 @@ function deletionLines(plan: UndeletePlan): string[] {
     `  ${time}`,
     ...comments.map((comment) => `  by ${comment}`),
     ...changeLines(plan, examplesText),
-    ...section("Rows that stay deleted, because newer rows have replaced them:", skipped, tableOf, examplesText),
+    ...section("Rows that stay deleted, because of later changes:", skipped, tableOf, examplesText),
+    ...(plan.transactions.length > 1
+      ? [`The rows will return in ${plan.transactions.length} transactions, the rules before the ports.`]
+      : []),
   ];
 }
 

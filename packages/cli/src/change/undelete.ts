@@ -13,6 +13,7 @@ import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confi
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print } from "../terminal/text.ts";
@@ -55,7 +56,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--since <time>", "restore all rows deleted since this time", moment)
     .option("--until <time>", "with --since, the end of the period", moment)
     .option("--tables <tables>", "only rows of these tables, with their children", list(String))
-    .option("--client <name>", 'only transactions of this client, or of "none"')
+    .option("--client <names>", 'only these clients, "none" or "unknown"')
     .option("--skip-conflicts", "leave out rows that newer rows have replaced")
     .option("--json", "print JSON")
     // The examples explain the arguments, so that the help fits a screen.
@@ -96,7 +97,8 @@ async function run(selection: UndeleteRequest, flags: Flags, inputs: Inputs): Pr
   if (flags.json !== true) show(terminal);
   const declined =
     plan.blockers.length > 0 ? EXIT.warning : await confirm(terminal, flags, "Restore the deleted data?", show);
-  if (declined === undefined) await undelete(site, plan, { signal });
+  if (declined === undefined)
+    await withProgress(terminal, (onProgress) => undelete(site, plan, { signal, onProgress }));
   if (flags.json === true)
     printJson(terminal, { plan, result: declined === undefined ? { outcome: "done" } : undefined });
   else if (declined === undefined) {

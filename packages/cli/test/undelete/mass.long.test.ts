@@ -1,55 +1,10 @@
 /** `undelete` for a transaction or a period, and what `doctor` shows about recent changes, on real servers with ovn-northd. */
-import { followBackup } from "@ovnha/backup";
-import { listStreams } from "@ovnha/backup/internal";
 import { readSite } from "@ovnha/cluster";
 import { planUndelete, recentChanges, undelete } from "@ovnha/operations";
-import { rawCall, type RawJson, realOvs, waitFor } from "@ovnha/testkit";
-import { describe, expect, onTestFinished, test } from "vitest";
-import type { OvnSite } from "../monitor/ovn-site.ts";
+import { realOvs } from "@ovnha/testkit";
+import { describe, expect, test } from "vitest";
+import { clear, column, NAMES, named, since, startBackup, transact } from "./mass.ts";
 import { compact, flat, groupCommands, massDeletionOf, refused, rowsOf, startSite, undeleted, write } from "./site.ts";
-
-const NAMES = Array.from({ length: 12 }, (_, number) => `g${number}`);
-const since = (): string => `--since ${new Date().toISOString()}`;
-const column = async (site: OvnSite, table: string, name = "name"): Promise<string[]> =>
-  (await site.nbctl("--bare", `--columns=${name}`, "list", table)).split(/\s+/).filter(Boolean).sort();
-const named = (op: string, name: string) => ({ op, table: "Port_Group", where: [["name", "==", name]] });
-const transact = (site: OvnSite, comment: string | undefined, ...operations: RawJson[]): Promise<unknown> =>
-  rawCall(`unix:${site.at("m1", "nb.sock")}`, "transact", [
-    "OVN_Northbound",
-    ...operations,
-    ...(comment === undefined ? [] : [{ op: "comment", comment }]),
-  ]);
-const clear = (site: OvnSite, name: string): Promise<unknown> =>
-  transact(site, undefined, { ...named("update", name), row: { acls: ["set", []] } });
-
-/** Starts the continuous backup. `recorded` waits until it has all writes, and `startFile` until it has begun a new file. */
-function startBackup(site: OvnSite) {
-  const into = site.at("m1", "backups");
-  const abort = new AbortController();
-  const following = followBackup({
-    databases: [{ database: "OVN_Northbound", remote: site.sockets("nb") }],
-    into,
-    logBytesMin: 1 << 17,
-    signal: abort.signal,
-  });
-  const stop = () => {
-    abort.abort();
-    return following;
-  };
-  onTestFinished(stop);
-  const fileAfterNow = (time: "currentMs" | "startMs", nowMs = Date.now()) =>
-    waitFor(async () => (await listStreams(into)).find(({ state }) => state[time] > nowMs), {
-      what: "the continuous backup",
-    });
-  const startFile = async () => {
-    const nowMs = Date.now();
-    const row = { external_ids: ["map", [["note", "x".repeat(1 << 18)]]] };
-    await transact(site, undefined, { op: "update", table: "NB_Global", where: [], row });
-    await fileAfterNow("startMs", nowMs);
-    await fileAfterNow("currentMs");
-  };
-  return { recorded: () => fileAfterNow("currentMs"), startFile, stop };
-}
 
 describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_000 }, () => {
   test("selects a transaction, tables or a client", async () => {

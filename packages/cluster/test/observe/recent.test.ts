@@ -106,6 +106,41 @@ test("a deletion that is in a log and in the continuous backup counts once", () 
   expect(findIn(site, joinLogs([[], logOf(site, "file")]))).toMatchObject([{ selection: { from: ["file"] } }]);
 });
 
+/** Returns the log of a site whose lines before `boundary` are only in the continuous backup, which has no comments. */
+function compactedLog(site: ChurnSite, boundary: number) {
+  const backup = logOf(site, "file").map((one) => ({ ...one, comment: undefined }));
+  return joinLogs([site.lines.slice(boundary).flatMap((line) => scanLine(line, true, undefined) ?? []), backup]);
+}
+
+test.each([2, 8, 14])("a deletion of 16 rows is one finding if a compaction follows row %i", (first) => {
+  const site = new ChurnSite("neutron", 0, 1);
+  const rows = Array.from({ length: 16 }, (_, at) => ({ table: "Port_Group", uuid: `${at}`, key: `g${at}` }));
+  site.commit(rows, []);
+  const boundary = site.lines.length + first;
+  for (const row of rows) site.commit([], [row], "gc: sweep");
+  expect(findIn(site, compactedLog(site, boundary))).toMatchObject([
+    { tables: [{ deleted: 16 }], comment: "gc: sweep", selection: { client: "gc,unknown", from: undefined } },
+  ]);
+});
+
+test("a single revocation just after a compaction is no part of an earlier deletion", () => {
+  const site = new ChurnSite("neutron", 10, 1);
+  const [revoked, ...others] = groupsOf(site);
+  site.commit([], others, "gc");
+  site.commit([], [revoked!], "ovn-nbctl: acl-del");
+  const found = findIn(site, compactedLog(site, site.lines.length - 1));
+  expect(found).toMatchObject([{ transactions: 1, selection: { client: undefined, from: ["file"] } }]);
+});
+
+test("a new leader whose clock is an hour behind does not widen the period", () => {
+  const site = new ChurnSite("neutron", 20, 1);
+  site.compact();
+  for (const row of groupsOf(site)) site.commit([], [row], "gc");
+  const log = logOf(site).map((one, at, all) => (at < all.length / 2 ? one : { ...one, atMs: one.atMs - 3_600_000 }));
+  const periods = findIn(site, log).map(({ selection }) => selection.untilMs - selection.sinceMs);
+  expect(periods.map((ms) => ms < 60_000)).toEqual([true, true]);
+});
+
 const options = (...keys: string[]) => ({ u: { options: ["map", keys.map((key) => [key, "value"])] } });
 
 test.each([

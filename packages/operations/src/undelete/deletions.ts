@@ -14,13 +14,24 @@ import {
 } from "./lost-rows.ts";
 import { PORTS } from "./rivals.ts";
 
-export type DeletedRow = TableRow & { readonly by: TransactionFacts };
-type Removal = { readonly reference: Reference; readonly by: TransactionFacts; readonly isOfDeletedRow: boolean };
+/** A transaction, and the file in which it was read. */
+export type FiledTransaction = TransactionFacts & { readonly place: string };
+
+export type DeletedRow = TableRow & { readonly by: FiledTransaction };
+type Removal = { readonly reference: Reference; readonly by: FiledTransaction; readonly isOfDeletedRow: boolean };
 
 /** The rows and references that are kept in memory. */
 const ITEMS_MAX = 1_000_000;
 /** The continuous backup dates a transaction when it arrives, so a time from a member's log is slightly earlier. In ms. */
 export const ARRIVAL_MS = 500;
+
+/** The names of the address sets that ovnha creates for itself start with this. They are never restored. */
+export const OWN_ROW_PREFIX = "ovnha_";
+
+/** Each member dates the transactions of its own clients, so dates are compared only if there are no common indexes. */
+export function isBefore(a: FiledTransaction, b: FiledTransaction): boolean {
+  return a.place === b.place ? a.index < b.index : (a.dateMs ?? 0) < (b.dateMs ?? 0);
+}
 
 /** A column of one value and a key of a map can get only one reference back. */
 function cellOf({ from, column: { name, type }, key }: Reference): string {
@@ -39,26 +50,27 @@ function removedReferences({ table, before, after }: RowSides): Reference[] {
 export class Deletions {
   /** The last deletion of each row, by uuid, the oldest first. */
   readonly rows: Map<string, DeletedRow> = new Map();
-  /** When any client has last created a row since the start of the selection, in ms since 1970. */
-  readonly createdMs: Map<string, number> = new Map();
+  /** The last creation of each row by any client since the start of the selection. */
+  readonly created: Map<string, FiledTransaction> = new Map();
   #removals: Removal[] = [];
   /** What the transactions outside the selection have deleted and removed. Another file may have the creation of these rows. */
   readonly #unselected = { rows: new Map<string, DeletedRow>(), removals: new Map<string, Removal>() };
 
   get isFull(): boolean {
     const { rows, removals } = this.#unselected;
-    return this.rows.size + this.createdMs.size + this.#removals.length + rows.size + removals.size > ITEMS_MAX;
+    return this.rows.size + this.created.size + this.#removals.length + rows.size + removals.size > ITEMS_MAX;
   }
 
   /** Notes a change from the start of the selection on. @throws PlanError `ARGUMENT` if there are too many changes */
-  add(by: TransactionFacts, sides: RowSides, isSelected: boolean): void {
+  add(by: FiledTransaction, sides: RowSides, isSelected: boolean): void {
     const { table, before, after } = sides;
     if (this.isFull)
       throw new PlanError("ARGUMENT", `there are more than ${ITEMS_MAX} changes since the start of the selection`, {
         remedy: "restore a shorter period at a time, the latest first",
       });
     if (before === undefined) {
-      if (after !== undefined) this.#noteCreation(after._uuid, by.dateMs ?? 0);
+      if (after !== undefined && isBefore(this.created.getOrInsert(after._uuid, by), by))
+        this.created.set(after._uuid, by);
       return;
     }
     for (const reference of removedReferences(sides)) {
@@ -67,6 +79,7 @@ export class Deletions {
       else this.#unselected.removals.set(idOf(reference), removal);
     }
     if (after !== undefined) return;
+    if (table.name === "Address_Set" && String(before["name"]).startsWith(OWN_ROW_PREFIX)) return;
     const rows = isSelected ? this.rows : this.#unselected.rows;
     rows.delete(before._uuid);
     rows.set(before._uuid, { table: table.name, row: before, by });
@@ -76,11 +89,14 @@ export class Deletions {
   addEarlier(earlier: Deletions): boolean {
     const { rows } = this;
     const unselected = this.#unselected;
-    // The continuous backup has no comments, so it also selects the changes that a log attributes to another client.
-    const isLeftOut = ({ comment, dateMs = 0 }: TransactionFacts, known: DeletedRow | Removal | undefined): boolean =>
-      comment === undefined && known?.by.comment !== undefined && (known.by.dateMs ?? 0) <= dateMs + ARRIVAL_MS;
+    // The continuous backup has no comments and its own clock, so it also selects changes that a log has ruled out. Only a row that
+    // was created in the period can have been deleted twice.
+    const isLeftOut = (uuid: string, by: FiledTransaction, known: DeletedRow | Removal | undefined): boolean =>
+      known !== undefined &&
+      (!(this.created.has(uuid) || earlier.created.has(uuid)) ||
+        (known.by.dateMs ?? 0) <= (by.dateMs ?? 0) + ARRIVAL_MS);
     const added = [...earlier.rows].filter(
-      ([uuid, { by }]) => !rows.has(uuid) && !isLeftOut(by, unselected.rows.get(uuid)),
+      ([uuid, { by }]) => !rows.has(uuid) && !isLeftOut(uuid, by, unselected.rows.get(uuid)),
     );
     const known = [...rows];
     rows.clear();
@@ -89,10 +105,10 @@ export class Deletions {
     const isRepeated = ({ reference: { uuid } }: Removal): boolean =>
       earlier.rows.has(uuid) && rows.get(uuid) !== earlier.rows.get(uuid);
     const removals = earlier.#removals.filter(
-      (one) => !isRepeated(one) && !isLeftOut(one.by, unselected.removals.get(idOf(one.reference))),
+      (one) => !isRepeated(one) && !isLeftOut(one.reference.uuid, one.by, unselected.removals.get(idOf(one.reference))),
     );
     this.#removals = [...removals, ...this.#removals];
-    for (const [uuid, atMs] of earlier.createdMs) this.#noteCreation(uuid, atMs);
+    for (const [uuid, by] of earlier.created) this.created.getOrInsert(uuid, by);
     for (const [uuid, row] of earlier.#unselected.rows) unselected.rows.getOrInsert(uuid, row);
     for (const [id, removal] of earlier.#unselected.removals) unselected.removals.getOrInsert(id, removal);
     return added.length > 0;
@@ -101,8 +117,10 @@ export class Deletions {
   /** Returns the newly created rows that a transaction outside the selection has deleted, and the references from their parents. */
   transient(): { readonly rows: ReadonlyMap<string, TableRow>; readonly references: readonly Reference[] } {
     // A selected deletion can be in a second file too. It counts only if the row was created again after it.
-    const isNew = (uuid: string): boolean =>
-      (this.createdMs.get(uuid) ?? Number.NEGATIVE_INFINITY) >= (this.rows.get(uuid)?.by.dateMs ?? 0);
+    const isNew = (uuid: string): boolean => {
+      const [creation, deletion] = [this.created.get(uuid), this.rows.get(uuid)?.by];
+      return creation !== undefined && (deletion === undefined || !isBefore(creation, deletion));
+    };
     const { rows, removals } = this.#unselected;
     return {
       rows: new Map([...rows].filter(([uuid]) => isNew(uuid))),
@@ -135,10 +153,6 @@ export class Deletions {
     }
     const requested = selected.filter((one) => topmost.has(one));
     return { content, requested, isBulk: true, rows, incoming: [...incoming.values()], deletedBefore: [] };
-  }
-
-  #noteCreation(uuid: string, atMs: number): void {
-    this.createdMs.set(uuid, Math.max(atMs, this.createdMs.get(uuid) ?? 0));
   }
 
   /** A client may remove a row's children before the row. Without them, a port group would return without its drop rules. */

@@ -1,9 +1,10 @@
-/** Decides which rows and references come back, and collects the blockers, the warnings and the guards of the transaction. */
-import { columnCodec, type Json, type JsonObject } from "@ovnha/client/core";
+/** Decides which rows and references come back, and collects the blockers, the warnings and the guards of the transactions. */
+import { columnCodec, type ColumnSchema, type Json, type JsonObject } from "@ovnha/client/core";
 import { plural } from "@ovnha/client/util/plural";
 import { type Conflict, isInRuleList } from "./conflicts.ts";
 import {
   elementsOf,
+  hasSeparateChildren,
   isChild,
   labelOf,
   type LostRows,
@@ -27,6 +28,15 @@ export type UndeleteBlocker = {
 const GUARDED_NAMES_MAX = 200;
 
 export const byUuid = (uuid: string): Json => [["_uuid", "==", ["uuid", uuid]]];
+
+/** Returns an operation that fails unless a row exists with these values. */
+export function rowGuard(table: string, uuid: string, columns: JsonObject): JsonObject {
+  const row = { _uuid: ["uuid", uuid], ...columns };
+  return wait(table, byUuid(uuid), Object.keys(row), [row]);
+}
+
+/** `protects` are the UUIDs of the returning rows that depend on the condition. */
+type Guard = { readonly operation: JsonObject; readonly protects: string[] };
 
 /** Returns whether a reference can be in the way of a newer one. */
 export function isLimited({ column: { type } }: Reference): boolean {
@@ -54,11 +64,13 @@ export class Draft {
   readonly returning: Map<string, TableRow> = new Map();
   /** The requested row with which each returning row comes back. */
   readonly owners: Map<string, TableRow> = new Map();
+  /** For each returning row, the topmost row that cannot return without it. That is often the row itself. */
+  readonly units: Map<string, TableRow> = new Map();
   /** The returning rows that a newer row blocks, or that have no parent. */
   readonly obstructed: Set<TableRow> = new Set();
   readonly blockers: Remarks<UndeleteBlocker> = new Remarks();
   readonly warnings: Remarks<{ readonly text: string }> = new Remarks();
-  readonly guards: Map<string, JsonObject> = new Map();
+  readonly guards: Map<string, Guard> = new Map();
   readonly #lost: LostRows;
   readonly #live: LiveRows;
   readonly #accept: readonly UndeleteRisk[];
@@ -69,28 +81,31 @@ export class Draft {
     this.#lost = lost;
     this.#live = live;
     this.#accept = accept;
-    const { requested, isBulk, content, rows, incoming } = lost;
-    for (const one of requested.filter(({ table, row }) => !this.#exists(table, row._uuid))) {
+    const { requested, isBulk, content, rows, incoming, leftOut } = lost;
+    const isWanted = ({ table, row }: TableRow): boolean => !this.#exists(table, row._uuid) && !leftOut?.has(row._uuid);
+    for (const one of requested.filter(isWanted)) {
       this.returning.set(one.row._uuid, one);
       this.owners.set(one.row._uuid, one);
+      this.units.set(one.row._uuid, one);
     }
     // The references of a bulk deletion are those that it has removed.
     const held = isBulk ? [] : incoming.filter(({ isStrong, uuid }) => isStrong && !this.returning.has(uuid));
     this.#shared = new Set(held.map(({ uuid }) => uuid));
     for (const parent of this.returning.values())
-      for (const { table, uuid } of referencesOf(content, parent).filter((one) => isChild(content, one))) {
+      for (const { uuid } of referencesOf(content, parent).filter((one) => isChild(content, one))) {
         const child = rows.get(uuid);
-        if (child === undefined || this.#exists(table, uuid)) continue;
+        if (child === undefined || !isWanted(child)) continue;
         this.returning.set(uuid, child);
         this.owners.set(uuid, this.owners.get(parent.row._uuid) ?? parent);
+        this.units.set(uuid, hasSeparateChildren(parent) ? child : (this.units.get(parent.row._uuid) ?? parent));
       }
   }
 
-  /** Returns the operation that inserts a row as it was, without what it can no longer have. */
-  insert(one: TableRow): JsonObject {
+  /** Returns the operation that inserts a row as it was, without what it can no longer have and the `postponed` references. */
+  insert(one: TableRow, postponed: readonly Reference[]): JsonObject {
     const { table, row } = one;
     const gone = referencesOf(this.#lost.content, one).filter((reference) => !this.#mayStay(reference));
-    const dropped = new Set(gone.map(({ column, key }) => `${column.name} ${key}`));
+    const dropped = new Set([...gone, ...postponed].map(({ column, key }) => `${column.name} ${key}`));
     const columns: Record<string, Json> = {};
     for (const [name, old] of this.#lost.content.schema.tables.get(table)?.columns ?? []) {
       const codec = columnCodec(table, old, "auto");
@@ -127,9 +142,8 @@ export class Draft {
       warn("newer", `keeps its newer value in column ${column.name}, and will not refer to ${labelOf(target)} again`);
     else if (returned !== undefined) return true;
     else {
-      const encoded = (): Json => columnCodec(from.table, present, "auto").encode(now[column.name]);
       const mustNotChange = isLimited(reference) || isInRuleList(reference);
-      this.#guard(from.table, from.row._uuid, mustNotChange ? { [column.name]: encoded() } : {});
+      this.#guard(uuid, from.table, from.row._uuid, mustNotChange ? present : undefined);
       return true;
     }
     return false;
@@ -184,7 +198,8 @@ export class Draft {
     for (const { table, row } of named.slice(0, GUARDED_NAMES_MAX)) {
       const name = nameOf(row) ?? "";
       const rows = [...(namesakes.get(`${table} ${name}`) ?? [])].map((uuid) => ({ _uuid: ["uuid", uuid] }));
-      this.guards.set(`${table} ${name}`, wait(table, [["name", "==", name]], ["_uuid"], rows));
+      const operation = wait(table, [["name", "==", name]], ["_uuid"], rows);
+      this.guards.getOrInsert(`${table} ${name}`, { operation, protects: [] }).protects.push(row._uuid);
     }
   }
 
@@ -206,6 +221,7 @@ export class Draft {
   #mayStay(reference: Reference): boolean {
     const { from, column, table, uuid } = reference;
     if (this.returning.has(uuid)) return true;
+    if (this.#lost.leftOut?.has(uuid) && isChild(this.#lost.content, reference)) return false;
     // On a busy site, some of the ports in many port groups always come and go. The server drops a weak reference to them itself.
     const isOptional = this.#lost.isBulk && !reference.isStrong;
     if (isOptional && this.#exists(table, uuid)) return true;
@@ -223,7 +239,7 @@ export class Draft {
         text: `${labelOf(target)} now belongs to another parent row, and will not be moved back`,
       });
     else {
-      this.#guard(table, uuid, {});
+      this.#guard(from.row._uuid, table, uuid);
       return true;
     }
     return false;
@@ -234,9 +250,13 @@ export class Draft {
   }
 
   /** The server drops a weak reference to a missing row silently, and a mutation of a missing row is no error either. */
-  #guard(table: string, uuid: string, columns: JsonObject): void {
-    const row = { _uuid: ["uuid", uuid], ...columns };
-    this.guards.set(`${uuid} ${Object.keys(row)}`, wait(table, byUuid(uuid), Object.keys(row), [row]));
+  #guard(dependent: string, table: string, uuid: string, unchanged?: ColumnSchema): void {
+    const create = (): Guard => {
+      const value = this.#live.tables.get(table)?.get(uuid)?.[unchanged?.name ?? ""];
+      const columns = unchanged && { [unchanged.name]: columnCodec(table, unchanged, "auto").encode(value) };
+      return { operation: rowGuard(table, uuid, columns ?? {}), protects: [] };
+    };
+    this.guards.getOrInsertComputed(`${uuid} ${unchanged?.name}`, create).protects.push(dependent);
   }
 }
 

@@ -29,7 +29,14 @@ export type LostRows = {
   readonly incoming: readonly Reference[];
   /** The rows that define or use names, and that were deleted shortly before. */
   readonly deletedBefore: readonly TableRow[];
+  /** The UUIDs of the rows that stay deleted because of a conflict, or because their table is not selected. Their children stay deleted too. */
+  readonly leftOut?: ReadonlySet<string>;
 };
+
+/** Returns whether each child of a row makes sense without its siblings, as a port does, but not the gateway chassis of a port. */
+export function hasSeparateChildren({ table }: TableRow): boolean {
+  return table === "Logical_Switch" || table === "Logical_Router" || table === "Port_Group";
+}
 
 /** Returns the elements of a value, each with its partner if the value is a map. */
 export function elementsOf(value: Value): (readonly [Atom, Atom | undefined])[] {

@@ -2,11 +2,12 @@
 import type { AnyRow } from "@ovnha/client/core";
 import { plural } from "@ovnha/client/util/plural";
 import { findConflicts } from "./conflicts.ts";
-import type { Deletions } from "./deletions.ts";
+import { type Deletions, isBefore } from "./deletions.ts";
 import { Draft, type UndeleteRisk } from "./draft.ts";
 import { labelOf, type LostRows, type TableRow } from "./lost-rows.ts";
 import { draftChanges, type NamedRow, namedRow, type UndeleteChanges } from "./plan.ts";
 import { refusal } from "./refusals.ts";
+import { remainingRows } from "./remaining.ts";
 import { addressRivals, type LiveRows, nameRivals, type Rival } from "./rivals.ts";
 
 export type BulkChanges = UndeleteChanges & { readonly skipped: readonly NamedRow[] };
@@ -20,25 +21,31 @@ const ROUNDS_MAX = 50;
 
 const SKIP_HINT = "To restore the other rows, add --skip-conflicts";
 
-export function planBulk(all: LostRows, deletions: Deletions, live: LiveRows, options: BulkOptions): BulkChanges {
+export function planBulk(deleted: LostRows, deletions: Deletions, live: LiveRows, options: BulkOptions): BulkChanges {
   const { accept = [], skipConflicts = false } = options;
+  const all = remainingRows(deleted, deletions, live);
   const revoked = revokedRows(all, deletions, live);
-  const skipped = new Set(skipConflicts ? revoked : []);
+  const withheld = new Set(skipConflicts ? revoked : []);
+  const requested = all.requested.filter((one) => !withheld.has(one));
+  const ofOtherTables = [...deletions.rows.keys()].filter((uuid) => !all.rows.has(uuid));
+  const skipped = new Set<TableRow>();
   const reasons = new Set<string>();
-  const named = (): NamedRow[] => [...skipped].map((one) => namedRow(all, one));
+  const named = (): NamedRow[] => [...withheld, ...skipped].map((one) => namedRow(all, one));
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    const lost = { ...all, requested: all.requested.filter((one) => !skipped.has(one)) };
+    const leftOut = new Set([...ofOtherTables, ...skipped.values().map(({ row }) => row._uuid)]);
+    const lost = { ...all, requested, leftOut };
     const superseded = supersededRows(lost, deletions, live);
     for (const one of superseded) skipped.add(one);
     if (superseded.size > 0) continue;
     const { changes, obstructed } = draftChanges(lost, live, accept, true);
     if (skipConflicts && obstructed.size > 0) {
       for (const one of obstructed) skipped.add(one);
-      if (reasons.size === 0) for (const { text } of changes.blockers) reasons.add(text);
+      for (const { text } of changes.blockers) reasons.add(text);
       continue;
     }
+    for (const { text } of changes.blockers) reasons.delete(text);
     const warnings = [...revocationWarnings(revoked, skipConflicts), ...reasons, ...changes.warnings];
-    if (changes.rows.length === 0) return { ...nothingToRestore(skipped.size), warnings, skipped: named() };
+    if (changes.rows.length === 0) return { ...nothingToRestore(named().length), warnings, skipped: named() };
     const last = changes.blockers.at(-1);
     const blockers =
       last === undefined || obstructed.size === 0
@@ -54,7 +61,7 @@ function nothingToRestore(skipped: number): UndeleteChanges {
   const text =
     skipped === 0
       ? "all selected rows exist again"
-      : `newer rows have replaced all ${plural(skipped, "row")} that would be restored`;
+      : `later changes conflict with the ${plural(skipped, "row")} that would be restored`;
   return refusal({ code: "EXISTS", text, remedy: "there is nothing to undelete" });
 }
 
@@ -86,29 +93,27 @@ function asLiveRows(rows: readonly TableRow[], { schema }: LiveRows): LiveRows {
   return { schema, tables };
 }
 
-function deletedMs({ row }: TableRow, { rows }: Deletions): number {
-  return rows.get(row._uuid)?.by.dateMs ?? Number.POSITIVE_INFINITY;
-}
-
-function isReplaced({ lost, rival }: Omit<Rival, "what">, deletions: Deletions): boolean {
-  return (deletions.createdMs.get(rival.row._uuid) ?? 0) >= deletedMs(lost, deletions);
+function isReplaced({ lost, rival }: Omit<Rival, "what">, { rows, created }: Deletions): boolean {
+  const [creation, deletion] = [created.get(rival.row._uuid), rows.get(lost.row._uuid)?.by];
+  return creation !== undefined && deletion !== undefined && !isBefore(creation, deletion);
 }
 
 /**
- * Returns the requested rows whose replacement is among the returning rows too. Two controllers can delete and recreate a row many
+ * Returns the rows whose replacement is among the returning rows too. Two controllers can delete and recreate a row many
  * times, and only its last version may come back.
  */
 function supersededRows(lost: LostRows, deletions: Deletions, live: LiveRows): Set<TableRow> {
-  const { returning, owners } = new Draft(lost, live, []);
-  const oldestFirst = [...returning.values()].sort((a, b) => deletedMs(a, deletions) - deletedMs(b, deletions));
-  const created = oldestFirst.filter(({ row }) => deletions.createdMs.has(row._uuid));
+  const draft = new Draft(lost, live, []);
+  const returning = [...draft.returning.values()];
+  const created = returning.filter(({ row }) => deletions.created.has(row._uuid));
   if (created.length === 0) return new Set();
   const newer = asLiveRows(created, live);
+  const isSuperseded = (pair: Omit<Rival, "what">): boolean =>
+    pair.lost.row !== pair.rival.row && isReplaced(pair, deletions);
   const pairs = [
-    ...nameRivals(lost, oldestFirst, newer),
-    ...addressRivals(lost, oldestFirst, newer),
-    ...findConflicts(lost, oldestFirst, lost.incoming, newer).map((one) => ({ lost: one.lost, rival: one.present })),
+    ...nameRivals(lost, returning, newer),
+    ...addressRivals(lost, returning, newer, isSuperseded),
+    ...findConflicts(lost, returning, lost.incoming, newer).map((one) => ({ lost: one.lost, rival: one.present })),
   ];
-  const replaced = pairs.filter((pair) => pair.lost.row !== pair.rival.row && isReplaced(pair, deletions));
-  return new Set(replaced.flatMap((pair) => owners.get(pair.lost.row._uuid) ?? []));
+  return new Set(pairs.filter(isSuperseded).flatMap((pair) => draft.units.get(pair.lost.row._uuid) ?? []));
 }

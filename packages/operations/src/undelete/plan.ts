@@ -1,10 +1,11 @@
-/** Plans the one transaction that brings deleted rows back, with their children and the references to them. */
-import { type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/client/core";
+/** Plans the transactions that bring deleted rows back, with their children and the references to them. */
+import type { DatabaseSchema, JsonObject } from "@ovnha/client/core";
 import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { hasUnrequestedTag, vlanTagWarnings } from "../survey/vlan-tags.ts";
 import { findBrokenNames, nameColumns } from "./broken-names.ts";
 import { conflictColumns, findConflicts } from "./conflicts.ts";
-import { byUuid, Draft, isLimited, type UndeleteBlocker, type UndeleteRisk } from "./draft.ts";
+import { Draft, isLimited, type UndeleteBlocker, type UndeleteRisk } from "./draft.ts";
+import { dropRuleColumns, requireDropRules } from "./drop-rules.ts";
 import {
   descriptionOf,
   labelOf,
@@ -15,6 +16,7 @@ import {
   type TableRow,
 } from "./lost-rows.ts";
 import { addressRivals, isDynamic, type LiveRows, rivalColumns } from "./rivals.ts";
+import { scheduleRows, transactionsOf } from "./transactions.ts";
 
 export type NamedRow = {
   readonly table: string;
@@ -33,33 +35,41 @@ export type UndeleteChanges = {
   readonly blockers: readonly UndeleteBlocker[];
   /** What will differ from the time before the deletion. */
   readonly warnings: readonly string[];
-  /** The transaction, as in RFC 7047 §5.2. It fails if a row on which the plan depends has changed. */
+  /** The operations, as in RFC 7047 §5.2. They fail if a row on which the plan depends has changed. */
   readonly operations: readonly JsonObject[];
+  /** How many of the `operations` each transaction has. The plan for one named row has only one transaction. */
+  readonly transactions: readonly number[];
 };
 
 /** ovsdb-server needs about 0.7 s to insert 10,000 ports, and its election timer may be 1 s. */
 const LARGE_ROWS = 5_000;
-const LARGE = "this large transaction blocks each server for a second or more, which may trigger a leader election";
+const LARGE =
+  "this large transaction blocks each server for a second or more, which may trigger a leader election. To restore the rows in small transactions, select their deletion with --since and --until";
 
 /** Returns the columns of the present database that {@link planChanges} needs, by table. */
-export function neededColumns({ content, rows, incoming }: LostRows, schema: DatabaseSchema): Map<string, string[]> {
+export function neededColumns(all: LostRows, schema: DatabaseSchema): Map<string, string[]> {
+  const { content, rows, incoming, isBulk } = all;
   const lost = [...rows.values()];
   const tables = [...new Set(lost.map(({ table }) => table))];
+  const outgoing = lost.flatMap((one) => referencesOf(content, one));
+  // An earlier attempt may have restored some of the rows, which then get their references back like surviving rows.
+  const restorable = isBulk ? [...incoming, ...outgoing.filter(({ uuid }) => rows.has(uuid))] : incoming;
   const parts = [
+    ...dropRuleColumns(all),
     ...conflictColumns(tables),
     ...nameColumns(lost),
     ...tables.flatMap((table) => rivalColumns(schema, table)),
-    ...lost.flatMap((one) => referencesOf(content, one).map(({ table }) => [table, []] as const)),
-    ...incoming.map((one) => [one.from.table, isLimited(one) ? [one.column.name] : []] as const),
+    ...outgoing.map(({ table }) => [table, []] as const),
+    ...restorable.map((one) => [one.from.table, isLimited(one) ? [one.column.name] : []] as const),
   ];
   const needed = new Map<string, string[]>();
   for (const [table, columns] of parts) {
     const known = schema.tables.get(table)?.columns;
-    const all = new Set([...(needed.get(table) ?? []), ...columns]);
+    const merged = new Set([...(needed.get(table) ?? []), ...columns]);
     if (known !== undefined)
       needed.set(
         table,
-        [...all].filter((column) => known.has(column)),
+        [...merged].filter((column) => known.has(column)),
       );
   }
   return needed;
@@ -75,7 +85,7 @@ export function planChanges(
   return draftChanges(lost, live, accept, isByUuid).changes;
 }
 
-/** Like {@link planChanges}. `obstructed` are the requested rows without which no newer row would block the plan. */
+/** Like {@link planChanges}. `obstructed` are the rows without which no newer row would block the plan. */
 export function draftChanges(
   lost: LostRows,
   live: LiveRows,
@@ -84,8 +94,13 @@ export function draftChanges(
 ): { readonly changes: UndeleteChanges; readonly obstructed: ReadonlySet<TableRow> } {
   const draft = new Draft(lost, live, accept);
   const returning = [...draft.returning.values()];
-  const inserts = returning.map((one) => draft.insert(one));
-  const restored = lost.incoming.filter((reference) => draft.keeps(reference));
+  const schedule = scheduleRows(lost, draft);
+  const isPostponed = ({ from, column, uuid }: Reference): boolean =>
+    (schedule.get(uuid) ?? 0) > (schedule.get(from.row._uuid) ?? 0) &&
+    live.schema.tables.get(from.table)?.columns.has(column.name) === true;
+  const postponed = returning.map((one) => referencesOf(lost.content, one).filter(isPostponed));
+  const inserts = returning.map((one, at) => draft.insert(one, postponed[at] ?? []));
+  const restored = requireDropRules(lost, live, draft).filter((reference) => draft.keeps(reference));
   draft.requireParents(restored);
   draft.refuseNames(isByUuid);
   for (const { lost: own, rival, what } of addressRivals(lost, returning, live)) {
@@ -107,16 +122,19 @@ export function draftChanges(
     else draft.warnings.add(kind, { text: withRemedy({ text, remedy }) });
   }
   const named = (one: TableRow): NamedRow => namedRow(lost, one);
+  const transactions = transactionsOf(schedule, draft, inserts, [...postponed.flat(), ...restored]);
+  const isLarge = !lost.isBulk && returning.length > LARGE_ROWS;
   const changes = {
     rows: returning.map(named),
     references: restored.map(({ from, column, uuid }) => ({ ...named(from), column: column.name, to: uuid })),
     blockers: draft.blockers.all(),
-    warnings: [...draft.warnings.all().map(({ text }) => text), ...(returning.length > LARGE_ROWS ? [LARGE] : [])],
-    operations: [...draft.guards.values(), ...inserts, ...mutationsOf(restored)],
+    warnings: [...draft.warnings.all().map(({ text }) => text), ...(isLarge ? [LARGE] : [])],
+    operations: transactions.flat(),
+    transactions: transactions.map(({ length }) => length),
   };
   return {
     changes,
-    obstructed: new Set([...draft.obstructed].flatMap(({ row }) => draft.owners.get(row._uuid) ?? [])),
+    obstructed: new Set([...draft.obstructed].flatMap(({ row }) => draft.units.get(row._uuid) ?? [])),
   };
 }
 
@@ -128,24 +146,4 @@ export function tagWarnings({ rows }: LostRows): string[] {
 export function namedRow({ content }: LostRows, one: TableRow): NamedRow {
   const description = descriptionOf(one, content.schema.tables.get(one.table));
   return { table: one.table, uuid: one.row._uuid, name: nameOf(one.row), description };
-}
-
-/** A port group may get thousands of ports back, and the server copies the whole set for each mutation. */
-function mutationsOf(references: readonly Reference[]): JsonObject[] {
-  const cells = new Map<string, { readonly first: Reference; readonly elements: Json[] }>();
-  for (const one of references) {
-    const { from, column, key, value } = one;
-    const cell = cells.get(`${from.row._uuid} ${column.name}`) ?? { first: one, elements: [] };
-    cells.set(`${from.row._uuid} ${column.name}`, cell);
-    const element = encodeAtom(column.type.key.type, key);
-    cell.elements.push(
-      column.type.value && value !== undefined ? [element, encodeAtom(column.type.value.type, value)] : element,
-    );
-  }
-  return [...cells.values()].map(({ first: { from, column }, elements }) => ({
-    op: "mutate",
-    table: from.table,
-    where: byUuid(from.row._uuid),
-    mutations: [[column.name, "insert", [column.type.value ? "map" : "set", elements]]],
-  }));
 }

@@ -1,6 +1,6 @@
 /** Why no row was chosen to be brought back, or only an older state of it. */
 import type { StreamState } from "@ovnha/backup/internal";
-import { NO_CLIENT } from "@ovnha/cluster/internal/core";
+import { selectsUnknown, UNKNOWN_CLIENT } from "@ovnha/cluster/internal/core";
 import type { FoundRow } from "@ovnha/dbfile";
 import type { AnyRow } from "@ovnha/client/core";
 import { timeText } from "../planners/recover/time-text.ts";
@@ -13,7 +13,7 @@ const LISTED_MAX = 10;
 export const UUID_START_MIN = 8;
 
 export function refusal(blocker: UndeleteBlocker): UndeleteChanges {
-  return { rows: [], references: [], blockers: [blocker], warnings: [], operations: [] };
+  return { rows: [], references: [], blockers: [blocker], warnings: [], operations: [], transactions: [] };
 }
 
 export function stillThere(table: string, wanted: string, present: readonly AnyRow[]): UndeleteBlocker | undefined {
@@ -88,10 +88,9 @@ export function noDeletions(selection: {
   const where = transaction === undefined ? "that period" : `transaction ${transaction}`;
   const by = client === undefined ? "" : ` by the client ${JSON.stringify(client)}`;
   const text = `no deletion of ${tables?.join(" or ") ?? "any"} rows${by} was found in ${where}`;
-  const unrecorded =
-    (client ?? NO_CLIENT) === NO_CLIENT
-      ? ""
-      : ". The continuous backup records no clients, so it is not searched for a named client";
+  const unrecorded = selectsUnknown(client)
+    ? ""
+    : `. The continuous backup records no clients. To include all its deletions, use --client ${UNKNOWN_CLIENT}`;
   const remedy = `run \`ovnha doctor\`, which lists recent mass deletions, or pass a copy of a member's database file to --from${unrecorded}`;
   return { code: "NOT_FOUND", text, remedy };
 }

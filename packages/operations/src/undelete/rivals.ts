@@ -42,7 +42,7 @@ export function tablesFoundByName({ content, requested, isBulk }: LostRows): Set
 /** A name need not be unique for the server, but ovn-nbctl and the clients find a switch or a router by it. */
 export function nameRivals(lost: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
   const named = tablesFoundByName(lost);
-  const rivals = rivalsBy(returning, live, ({ table, row }) => {
+  const keysOf = ({ table, row }: TableRow): string[] => {
     const indexes = live.schema.tables.get(table)?.indexes ?? [];
     // The name has a key of its own, which must not be counted twice.
     const others = indexes.filter((columns) => `${columns}` !== "name");
@@ -52,18 +52,35 @@ export function nameRivals(lost: LostRows, returning: readonly TableRow[], live:
     // ovn-northd merges both kinds of ports into one table, and address sets with those of port groups.
     const shared = uniqueNames(table, row).map((mention) => `name ${mention}`);
     return [...keys, ...shared, ...(isUnique ? [`${table} ${name}`] : [])];
-  });
+  };
+  const holders = holdersOf(live, keysOf);
+  const rivals = returning.flatMap((own) =>
+    keysOf(own).flatMap((what) => (holders.get(what) ?? []).map((rival) => ({ lost: own, rival, what }))),
+  );
   return [...new Map(rivals.map((one) => [`${one.lost.row._uuid} ${one.rival.row._uuid}`, one])).values()];
 }
 
-/** Rows that had the same address at that time are no rivals. Nor are ports on two switches, unless it is a MAC address. */
-export function addressRivals(lost: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
+/**
+ * Returns one rival per table for each address of a returning row, because thousands of NAT rules may share one. Rows that had the
+ * same address at that time are no rivals. Nor are ports on two switches, unless it is a MAC address.
+ */
+export function addressRivals(
+  lost: LostRows,
+  returning: readonly TableRow[],
+  live: LiveRows,
+  isWanted: (pair: Omit<Rival, "what">) => boolean = () => true,
+): Rival[] {
   const switchOf = switchesOf(lost, returning, live);
   const routers = routersOfNat(lost, live);
-  return rivalsBy(returning, live, addressesOf).filter(({ lost: own, rival, what }) => {
+  const wanted = new Set(returning.flatMap(addressesOf));
+  const holders = holdersOf(live, (one) => {
+    const addresses = addressesOf(one).filter((address) => wanted.has(address));
+    const earlier = addresses.length === 0 ? undefined : lost.content.tables.get(one.table)?.get(one.row._uuid);
+    const former = earlier === undefined ? [] : addressesOf({ table: one.table, row: earlier });
+    return addresses.filter((address) => !former.includes(address)).map((address) => `${one.table} ${address}`);
+  });
+  const competes = (own: TableRow, rival: TableRow, what: string): boolean => {
     const { table, row } = rival;
-    const earlier = lost.content.tables.get(table)?.get(row._uuid);
-    if (earlier !== undefined && addressesOf({ table, row: earlier }).includes(`address ${what}`)) return false;
     // Load balancers can share an address, each with its own port.
     if (table === "Load_Balancer" && own.table === table)
       return [own, rival].every((one) => wordsOf(one).includes(what));
@@ -72,7 +89,16 @@ export function addressRivals(lost: LostRows, returning: readonly TableRow[], li
     if (isOnOneRouter && [own.row, row].every(({ type }) => type === "snat")) return false;
     const isOnOneSwitch = switchOf(own) !== undefined && switchOf(own) === switchOf(rival);
     return MAC.test(what) || !PORTS.includes(table) || !PORTS.includes(own.table) || isOnOneSwitch;
-  });
+  };
+  return returning.flatMap((own) =>
+    addressesOf(own).flatMap((what) =>
+      Object.keys(ADDRESS_COLUMNS).flatMap((table) => {
+        const isRival = (rival: TableRow): boolean => competes(own, rival, what) && isWanted({ lost: own, rival });
+        const rival = holders.get(`${table} ${what}`)?.find(isRival);
+        return rival === undefined ? [] : { lost: own, rival, what };
+      }),
+    ),
+  );
 }
 
 /** Returns whether ovn-northd has assigned this address to the port. */
@@ -91,7 +117,7 @@ function wordsOf({ table, row }: TableRow): string[] {
 
 function addressesOf(one: TableRow): string[] {
   const words = wordsOf(one).flatMap((word) => [word, word.replace(WITH_PORT, "$1$2")]);
-  return [...new Set(words)].map((word) => `address ${word}`);
+  return [...new Set(words)];
 }
 
 /** Returns the existing router of each NAT rule, by their UUIDs. */
@@ -123,20 +149,11 @@ function switchesOf(
   return ({ table, row }) => (table === ROUTER_PORT ? byPeer.get(row["name"]) : byUuid.get(row._uuid));
 }
 
-/** `keysOf` returns texts that begin with a word for their kind. */
-function rivalsBy(returning: readonly TableRow[], live: LiveRows, keysOf: (row: TableRow) => string[]): Rival[] {
-  const wanted = new Map<string, TableRow[]>();
-  for (const lost of returning)
-    for (const key of keysOf(lost)) {
-      const others = wanted.get(key) ?? [];
-      // Thousands of NAT rules may share one address, and one of them is enough.
-      if (!others.some(({ table }) => table === lost.table)) wanted.set(key, [...others, lost]);
-    }
-  const rivals: Rival[] = [];
+/** Returns the present rows by each of their keys. */
+function holdersOf(live: LiveRows, keysOf: (row: TableRow) => string[]): Map<string, TableRow[]> {
+  const holders = new Map<string, TableRow[]>();
   for (const [table, rows] of live.tables)
     for (const row of rows.values())
-      for (const key of keysOf({ table, row }))
-        for (const lost of wanted.get(key) ?? [])
-          rivals.push({ lost, rival: { table, row }, what: key.slice(key.indexOf(" ") + 1) });
-  return rivals;
+      for (const key of keysOf({ table, row })) holders.getOrInsertComputed(key, () => []).push({ table, row });
+  return holders;
 }

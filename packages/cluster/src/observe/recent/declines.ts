@@ -39,6 +39,33 @@ const PAUSE_MS = 120_000;
 const ROUTINE_DECLINES = 4;
 /** Among routine deletions, the edges of a decline must have this share of its average rate. */
 const EDGE_RATE_SHARE = 0.1;
+/** With fewer transactions and rows, a deletion just after a compaction is more likely an operator's own. */
+const CONTINUATION_MIN = { transactions: 2, rows: 10 };
+
+/**
+ * Returns the client that was deleting rows when a member's log began. The continuous backup records no clients, so its
+ * transactions count as that client's, and a deletion that spans the compaction stays one decline.
+ */
+function continuingClient(log: readonly LoggedTransaction[]): string | undefined {
+  const start = log.findIndex(({ path }) => path === undefined);
+  if (start <= 0) return undefined;
+  const endMs = (log[start] as LoggedTransaction).atMs + PAUSE_MS;
+  const early = log.slice(start).filter(({ atMs }) => atMs <= endMs);
+  const lossOf = ({ rows }: LoggedTransaction): number =>
+    rows.reduce((sum, { key }) => sum + (key === undefined ? 1 : -1), 0);
+  const [largest] = [...Map.groupBy(early, ({ comment }) => programOf(comment))]
+    .map(([client, own]) => ({
+      client,
+      lost: own.reduce((sum, one) => sum + lossOf(one), 0),
+      transactions: own.filter((one) => lossOf(one) > 0).length,
+    }))
+    .filter(
+      ({ lost, transactions }) =>
+        lost >= CONTINUATION_MIN.rows || (lost > 0 && transactions >= CONTINUATION_MIN.transactions),
+    )
+    .sort((a, b) => b.lost - a.lost);
+  return largest?.client;
+}
 
 /** Returns the changes of each table, the oldest first. */
 export function tableChanges(log: readonly LoggedTransaction[]): Map<string, TableChange[]> {
@@ -46,8 +73,9 @@ export function tableChanges(log: readonly LoggedTransaction[]): Map<string, Tab
   const keys = new Map<string, string>();
   const goneByUuid = new Map<string, DeletedRow>();
   const goneByKey = new Map<string, DeletedRow[]>();
+  const backupClient = continuingClient(log);
   for (const transaction of log) {
-    const client = programOf(transaction.comment);
+    const client = transaction.path === undefined ? programOf(transaction.comment) : backupClient;
     for (const { table, uuid, key } of transaction.rows) {
       const changes = tables.getOrInsertComputed(table, () => []);
       if (changes.at(-1)?.transaction !== transaction)
@@ -101,7 +129,8 @@ function declinesAt(changes: readonly TableChange[], rate: number): Decline[] {
   const declines: Decline[] = [];
   for (let first = 0; first < changes.length; first++) {
     let [lost, best, last] = [0, 0, first];
-    for (let at = first; at < changes.length && timeAt(at) - timeAt(last) <= PAUSE_MS; at++) {
+    // A jump back in time ends a decline too, or its period would include all that the client has deleted in between.
+    for (let at = first; at < changes.length && Math.abs(timeAt(at) - timeAt(last)) <= PAUSE_MS; at++) {
       const { deleted, created } = changes[at] as TableChange;
       const allowance = rate * Math.max(0, timeAt(at) - timeAt(first));
       if (at > first && lost <= allowance) break;

@@ -12,7 +12,7 @@ import {
   tableChanges,
   unusualDeclines,
 } from "./declines.ts";
-import { commentText, NO_CLIENT } from "./transactions.ts";
+import { commentText, NO_CLIENT, programOf, UNKNOWN_CLIENT } from "./transactions.ts";
 import type { LoggedTransaction, MassDeletion } from "./types.ts";
 
 const PORTS = "Logical_Switch_Port";
@@ -150,10 +150,13 @@ export class DeletionSearch {
     return [...event];
   }
 
-  #hasNamedDeleter(period: Period): boolean {
-    return [...this.#tables.values()]
-      .flat()
-      .some((one) => one.client !== undefined && one.deleted.length > 0 && isNear(timeOf(one), period, 0));
+  /** Returns the clients to select. `paths` are the files of an event, with undefined for a member's log. */
+  #clientsOf(client: string | undefined, paths: ReadonlySet<string | undefined>, period: Period): string | undefined {
+    if (!paths.has(undefined)) return undefined;
+    if (paths.size > 1) return `${client ?? NO_CLIENT},${UNKNOWN_CLIENT}`;
+    const isNamedDeletion = (one: TableChange): boolean =>
+      programOf(one.transaction.comment) !== undefined && one.deleted.length > 0 && isNear(timeOf(one), period, 0);
+    return client ?? ([...this.#tables.values()].flat().some(isNamedDeletion) ? NO_CLIENT : undefined);
   }
 
   #describe(event: readonly Decline[], sizes: RowCounts): FoundDeletion {
@@ -180,6 +183,7 @@ export class DeletionSearch {
     // A deletion that has been undone does not explain the rows that are reported.
     const [first] = event
       .flatMap(({ changes }) => changes.filter(({ deleted }) => deleted.some(({ isBack }) => !isBack)))
+      .filter(({ transaction }) => transaction.path === undefined)
       .sort((a, b) => a.transaction.atMs - b.transaction.atMs);
     const comment = first?.transaction.comment;
     const paths = new Set(transactions.map(({ path }) => path));
@@ -197,7 +201,7 @@ export class DeletionSearch {
         sinceMs,
         untilMs,
         tables: parts.length === affected.length ? undefined : parts.map(({ table }) => table),
-        client: client ?? (this.#hasNamedDeleter({ sinceMs, untilMs }) ? NO_CLIENT : undefined),
+        client: this.#clientsOf(client, paths, { sinceMs, untilMs }),
         from: paths.has(undefined) ? undefined : [...paths].filter((path) => path !== undefined),
       },
     };

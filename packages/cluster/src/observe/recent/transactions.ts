@@ -35,10 +35,23 @@ export function programOf(comment: unknown): string | undefined {
 /** Selects the transactions whose comment names no client. */
 export const NO_CLIENT = "none";
 
-/** `client` is the start of a comment. Further on, another client's comment can have that text in the name of a row. */
-export function isByClient(comment: string | undefined, client: string): boolean {
-  if (client === NO_CLIENT && programOf(comment) === undefined) return true;
-  return comment?.startsWith(client) === true && programOf(comment) === programOf(client);
+/** Selects the transactions that are only in the continuous backup, which records no comments. */
+export const UNKNOWN_CLIENT = "unknown";
+
+/** Returns whether a list of clients, separated by commas, includes {@link UNKNOWN_CLIENT}. Without a list, every client counts. */
+export function selectsUnknown(clients: string | undefined): boolean {
+  return clients?.split(",").includes(UNKNOWN_CLIENT) ?? true;
+}
+
+/** Each of the `clients` is the start of a comment. Further on, another client's comment can have that text in the name of a row. */
+export function isByClient(comment: string | undefined, clients: string): boolean {
+  return clients
+    .split(",")
+    .some(
+      (client) =>
+        (client === NO_CLIENT && programOf(comment) === undefined) ||
+        (comment?.startsWith(client) === true && programOf(comment) === programOf(client)),
+    );
 }
 
 /** Returns a comment for a report: on one line, shortened, and without the values of secret settings. */

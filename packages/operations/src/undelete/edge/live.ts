@@ -21,15 +21,20 @@ export type LiveDatabase = {
 export const DATABASE: string = DATABASE_NAMES.nb;
 
 /** With the id of the cluster, no server of an accidental one is used. */
-function remotesOf(site: Site, clusterId: string | undefined): string[] {
-  const remotes = clientRemotesOf(site, [DATABASE]).get(DATABASE) ?? [];
+function remotesOf(site: Site, clusterId: string | undefined, database = DATABASE): string[] {
+  const remotes = clientRemotesOf(site, [database]).get(database) ?? [];
   return [...remotes, ...(clusterId === undefined ? [] : [`cid:${clusterId}`])];
 }
 
-export function connect(site: Site, clusterId: string | undefined, signal: AbortSignal | undefined): Promise<Database> {
-  const remote = remotesOf(site, clusterId);
+export function connect(
+  site: Site,
+  clusterId: string | undefined,
+  signal: AbortSignal | undefined,
+  database: string = DATABASE,
+): Promise<Database> {
+  const remote = remotesOf(site, clusterId, database);
   const transport = dialerOf(site);
-  return openDatabase(DATABASE, { remote, server: "any", tls: tlsOf(site), signal, ...(transport && { transport }) });
+  return openDatabase(database, { remote, server: "any", tls: tlsOf(site), signal, ...(transport && { transport }) });
 }
 
 /** The server would scan a table once for each name that it is asked for, so each table is read once, with few columns. */

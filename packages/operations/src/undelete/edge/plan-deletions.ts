@@ -2,15 +2,15 @@
 import type { CatalogueEntry } from "@ovnha/backup";
 import { isContinuous, type SiteCatalogue } from "@ovnha/backup/internal";
 import { commentText, isByClient, programOf } from "@ovnha/cluster/internal";
-import { NO_CLIENT } from "@ovnha/cluster/internal/core";
-import type { DatabaseContent, DbFile } from "@ovnha/dbfile";
+import { selectsUnknown } from "@ovnha/cluster/internal/core";
+import type { DatabaseContent } from "@ovnha/dbfile";
 import { eachChange, type RowSides, type TransactionFacts } from "@ovnha/dbfile/internal";
 import { neutronUndeleteWarning } from "../../planners/neutron.ts";
 import { timeText } from "../../planners/recover/time-text.ts";
 import { FileSearch, type OpenedFile, stateAt } from "../../survey/edge/member-logs.ts";
 import { hasNeutronKeys } from "../../survey/edge/neutron-keys.ts";
 import { placesOf } from "../../survey/edge/places.ts";
-import { ARRIVAL_MS, type DeletedRow, Deletions } from "../deletions.ts";
+import { ARRIVAL_MS, type DeletedRow, Deletions, type FiledTransaction, isBefore } from "../deletions.ts";
 import { neededColumns, tagWarnings } from "../plan.ts";
 import { planBulk } from "../plan-bulk.ts";
 import { gapWarnings, noDeletions, refusal } from "../refusals.ts";
@@ -48,11 +48,13 @@ export async function planDeletions(context: SearchContext, request: DeletionsRe
   const search = new FileSearch(async (opened) => {
     if (opened.about.name !== DATABASE) return undefined;
     await addDeletions(findings, opened, request);
+    // The continuous backup has its own clock, so a log that seems to cover the period does not rule out what was asked of it.
+    if (client !== undefined && selectsUnknown(client) && opened.stream === undefined) return undefined;
     const isComplete = transaction === undefined ? findings.beginsMs <= sinceMs : findings.places.length > 0;
     return (isComplete && !opened.isBehind && from === undefined) || undefined;
   }, signal);
   // Only a log has the clients' comments and the cluster's indexes.
-  const needsLog = transaction !== undefined || (client ?? NO_CLIENT) !== NO_CLIENT;
+  const needsLog = transaction !== undefined || !selectsUnknown(client);
   const continuous = needsLog
     ? []
     : continuousSince(catalogue, sinceMs).filter(({ startMs }) => startMs <= untilMs + ARRIVAL_MS);
@@ -88,14 +90,14 @@ async function addLaterChanges(
   searched: readonly string[],
 ): Promise<string[]> {
   const sinceMs = firstOf(deletions.rows.values())?.dateMs ?? 0;
-  const isWanted = ({ dateMs = 0 }: TransactionFacts): boolean => dateMs >= sinceMs;
-  const onChange = (by: TransactionFacts, row: RowSides): void => {
+  const onChange = (by: FiledTransaction, row: RowSides): void => {
     if (deletions.isFull) warnings.add(TOO_MANY_LATER);
     else deletions.add(by, row, false);
   };
-  const search = new FileSearch(async ({ file, about, beginsMs = Number.POSITIVE_INFINITY, isBehind }) => {
+  const search = new FileSearch(async (opened) => {
+    const { about, beginsMs = Number.POSITIVE_INFINITY, isBehind } = opened;
     if (about.name !== DATABASE) return undefined;
-    await eachChange(file, { isWanted, onChange }, { signal });
+    await readChanges(opened, ({ dateMs = 0 }) => dateMs >= sinceMs, onChange, signal);
     return (beginsMs <= sinceMs && !isBehind) || warnings.has(TOO_MANY_LATER) || undefined;
   }, signal);
   const files = continuousSince(catalogue, sinceMs)
@@ -111,7 +113,7 @@ async function addDeletions(findings: Findings, opened: OpenedFile, request: Del
   const { file, place, stream, isBehind, beginsMs } = opened;
   const { from, untilMs = Number.POSITIVE_INFINITY, signal } = request;
   const lateMs = stream !== undefined && from === undefined ? ARRIVAL_MS : 0;
-  const own = await readDeletions(file, { ...request, untilMs: untilMs + lateMs });
+  const own = await readDeletions(opened, { ...request, untilMs: untilMs + lateMs });
   findings.beginsMs = Math.min(findings.beginsMs, beginsMs ?? Number.POSITIVE_INFINITY);
   const first = firstOf(own.rows.values());
   const earliest = firstOf(findings.deletions.rows.values());
@@ -121,32 +123,47 @@ async function addDeletions(findings: Findings, opened: OpenedFile, request: Del
   for (const text of gaps) findings.warnings.add(text);
   if (isBehind) findings.warnings.add(`${place} lacks the newest writes, so it may lack some of the deletions`);
   findings.isNeutron ||= await hasNeutronKeys(file, signal);
-  if (earliest !== undefined && (earliest.dateMs ?? 0) <= (first.dateMs ?? 0)) return;
+  if (earliest !== undefined && !isBefore(first, earliest)) return;
   // The rows are needed after the file is closed.
   const state = await stateAt(file, { index: first.index - 1, dateMs: undefined, rowsInFile: false, signal });
   if (state !== undefined) findings.content = state.content;
 }
 
-function firstOf(rows: Iterable<DeletedRow>): TransactionFacts | undefined {
-  let first: TransactionFacts | undefined;
-  for (const { by } of rows) if (first === undefined || (by.dateMs ?? 0) < (first.dateMs ?? 0)) first = by;
+function firstOf(rows: Iterable<DeletedRow>): FiledTransaction | undefined {
+  let first: FiledTransaction | undefined;
+  for (const { by } of rows) if (first === undefined || isBefore(by, first)) first = by;
   return first;
 }
 
 async function readDeletions(
-  file: DbFile,
+  opened: OpenedFile,
   request: DeletionsRequest & { readonly untilMs: number },
 ): Promise<Deletions> {
   const { transaction, sinceMs = 0, untilMs, client, signal } = request;
-  // The transactions outside the selection show which rows have replaced the deleted ones.
-  const isWanted = ({ index, dateMs = 0 }: TransactionFacts): boolean =>
+  const hasBegun = ({ index, dateMs = 0 }: TransactionFacts): boolean =>
     transaction === undefined ? dateMs >= sinceMs : index >= transaction;
   const isSelected = ({ index, dateMs = 0, comment }: TransactionFacts): boolean =>
-    (transaction === undefined ? dateMs <= untilMs : index === transaction) &&
-    (client === undefined || isByClient(comment, client));
+    (transaction === undefined ? dateMs >= sinceMs && dateMs <= untilMs : index === transaction) &&
+    (opened.stream === undefined ? client === undefined || isByClient(comment, client) : selectsUnknown(client));
   const deletions = new Deletions();
-  await eachChange(file, { isWanted, onChange: (by, row) => deletions.add(by, row, isSelected(by)) }, { signal });
+  // The transactions outside the selection show which rows have replaced the deleted ones.
+  await readChanges(opened, hasBegun, (by, row) => deletions.add(by, row, isSelected(by)), signal);
   return deletions;
+}
+
+/** Reports every change from a first transaction on, also those that a member with a slow clock has dated earlier. */
+function readChanges(
+  { file, place }: OpenedFile,
+  isFirst: (transaction: TransactionFacts) => boolean,
+  onChange: (by: FiledTransaction, row: RowSides) => void,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  let current: FiledTransaction | undefined;
+  const isWanted = (facts: TransactionFacts): boolean => {
+    if (current !== undefined || isFirst(facts)) current = { ...facts, place };
+    return current !== undefined;
+  };
+  return eachChange(file, { isWanted, onChange: (_facts, row) => current && onChange(current, row) }, { signal });
 }
 
 async function planFindings(findings: Findings, database: LiveDatabase, request: DeletionsRequest): Promise<Planned> {

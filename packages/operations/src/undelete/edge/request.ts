@@ -33,9 +33,12 @@ export type DeletionsRequest = CommonRequest & {
   readonly untilMs?: number | undefined;
   /** Restores only the rows of these tables, with their children. */
   readonly tables?: readonly string[] | undefined;
-  /** Considers only the transactions whose comment starts with this program name. `none` selects those that name no client. */
+  /**
+   * Considers only the transactions whose comment starts with one of these program names, separated by commas. `none` selects those
+   * that name no client, and `unknown` those that are only in the continuous backup.
+   */
   readonly client?: string | undefined;
-  /** Leaves out the rows that a newer row has replaced, even if that row was deleted again. */
+  /** Leaves out the rows that a newer row has replaced, even if that row was deleted again, and those that would lack their drop rules. */
   readonly skipConflicts?: boolean | undefined;
 };
 
@@ -63,7 +66,7 @@ export type UndeletePlan = UndeleteChanges & {
     readonly lastMs: number;
     /** One shortened comment for each client. */
     readonly comments: readonly string[];
-    /** The rows that stay deleted, because a newer row has replaced them or their parent. */
+    /** The rows that stay deleted, because of a conflict. The list omits their children. */
     readonly skipped: readonly NamedRow[];
   };
   /** What the operator must do afterwards: on a Neutron database, the synchronization. */
@@ -105,7 +108,8 @@ function problemOf(request: Partial<RowRequest> & DeletionsRequest): string | un
     return table === undefined || row === undefined ? "name both a table and a row" : undefined;
   }
   if (atMs !== undefined) return "an earlier state can be restored only for one row";
-  if (client === "" || tables?.length === 0) return "the client or the list of tables is empty";
+  if (client?.split(",").includes("") === true || tables?.length === 0)
+    return "the client or the list of tables is empty";
   if (transaction === undefined && sinceMs === undefined)
     return "select a row, a transaction, or the start of a period";
   if (transaction === undefined)

@@ -1,11 +1,8 @@
 /** Finds deleted rows of Northbound in the members' logs or in the backups, and brings them back on the running cluster. */
 import { backupDirectoryOf } from "@ovnha/backup/internal";
-import { OutcomeUnknownError } from "@ovnha/client";
-import { type DatabaseSchema, isUuid, type JsonObject } from "@ovnha/client/core";
+import { type DatabaseSchema, isUuid } from "@ovnha/client/core";
 import { nearestWord } from "@ovnha/client/util/nearest-word";
-import { plural } from "@ovnha/client/util/plural";
-import type { Site } from "@ovnha/cluster/internal/core";
-import { errorTagIn, refusalIn } from "../../execute/probe/edge/write.ts";
+import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import { PlanError } from "../../plan/error.ts";
 import { checkOptions } from "../../safety.ts";
 import { ownServers } from "../../survey/edge/member-logs.ts";
@@ -13,16 +10,15 @@ import { siteCatalogue } from "../../survey/edge/site-backups.ts";
 import { readSource } from "../../survey/edge/source.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
 import { situationsOf } from "../../survey/situation.ts";
-import { byUuid } from "../draft.ts";
 import { checkOrigin } from "../origin.ts";
+import { commitPlan, type UndeleteOptions } from "./commit.ts";
 import { connect, DATABASE, type LiveDatabase, readLive } from "./live.ts";
+import { NorthdPace } from "./northd-pace.ts";
 import { planDeletions } from "./plan-deletions.ts";
 import { planRow } from "./plan-row.ts";
 import { checkRequest, isForRow, type UndeletePlan, type UndeleteRequest } from "./request.ts";
 
 const GLOBAL = "NB_Global";
-/** A switch may come back with thousands of ports. In ms. */
-const TRANSACTION_MS = 120_000;
 
 /**
  * Returns the plan that brings back one row, or all rows that a transaction or a period has deleted. It changes nothing.
@@ -74,43 +70,21 @@ function requireTable({ tables }: DatabaseSchema, table: string): void {
 }
 
 /**
- * Commits the transaction of a plan, and reads the rows back. It is safe to plan and call again after any error.
+ * Commits the transactions of a plan, and reads the rows back. It is safe to plan and call again after any error.
  *
  * @throws PlanError `REFUSED` for a plan with blockers, or if the database has changed under it; nothing is written then.
+ * `INCONSISTENT` if only some rows are back.
  */
-export async function undelete(
-  site: Site,
-  plan: UndeletePlan,
-  options: { readonly signal?: AbortSignal | undefined } = {},
-): Promise<void> {
+export async function undelete(site: Site, plan: UndeletePlan, options: UndeleteOptions = {}): Promise<void> {
   checkOptions("undelete", options);
   const { signal } = options;
   const [blocker] = plan.blockers;
   if (blocker !== undefined) throw new PlanError("REFUSED", blocker.text, { remedy: blocker.remedy });
   await using db = await connect(site, plan.clusterId, signal);
-  const [first] = plan.rows;
-  const subject = plan.deletions ? plural(plan.rows.length, "row") : `${first?.table} ${first?.name ?? first?.uuid}`;
-  const comment = { op: "comment", comment: `ovnha undelete ${subject}` };
-  const send = (operations: JsonObject[]) => db.transactRaw(operations, { timeoutMs: TRANSACTION_MS });
-  // After a lost reply, the rows themselves show the outcome.
-  const reply = await send([...plan.operations, comment]).catch((error: unknown) => {
-    if (!(error instanceof OutcomeUnknownError)) throw error;
-  });
-  const remedy = "run the command again";
-  const reason = reply === undefined ? undefined : refusalIn(reply);
-  if (reason !== undefined) {
-    const cause =
-      errorTagIn(reply ?? []) === "timed out" ? "another client changed an affected row in the meantime" : reason;
-    throw new PlanError("REFUSED", `nothing was written: ${cause}`, { remedy });
-  }
-  const read = await send(
-    plan.rows.map(({ table, uuid }) => ({ op: "select", table, where: byUuid(uuid), columns: ["_uuid"] })),
-  );
-  if (plan.rows.every((_row, index) => (read[index] as { rows?: readonly unknown[] } | null)?.rows?.length === 1))
-    return;
-  const text =
-    reply === undefined
-      ? "the server's reply was lost, and the rows have not reappeared yet"
-      : "the rows were restored, but another client has deleted some of them again";
-  throw new PlanError("INCONSISTENT", text, { remedy });
+  const isPaced = plan.transactions.length > 1 && databasesOf(site).includes("sb");
+  // An ovn-northd without Southbound has no pace to follow.
+  await using south = isPaced
+    ? await connect(site, undefined, signal, DATABASE_NAMES.sb).catch(() => undefined)
+    : undefined;
+  await commitPlan(db, plan, south && new NorthdPace(db, south), options);
 }
