@@ -108,7 +108,7 @@ export function unitText(shipped: string, sha256: string, changes: Readonly<Reco
   let text = shipped.replace(/^(#.*\n)+/, `# For ${baseName(PROGRAM)} with the SHA-256 ${sha256}.\n`);
   for (const [from, to] of Object.entries({ "/usr/local/bin/ovnha": PROGRAM, ...changes }))
     text = text.replaceAll(from, () => to);
-  return startThroughEnv(text);
+  return text.includes("\nRestart=always\n") ? awaitNode(startThroughEnv(text)) : startThroughEnv(text);
 }
 
 /** Returns the hash of the program for which {@link unitText} has written a unit. */
@@ -125,6 +125,23 @@ function startThroughEnv(text: string): string {
   return text
     .replace(direct, `SyslogIdentifier=${baseName(PROGRAM)}\n# SELinux needs the start through env.\n${direct}`)
     .replaceAll(direct, `ExecStart=/usr/bin/env ${PROGRAM} `);
+}
+
+/**
+ * Arguments: the program, and its own. An older Node.js cannot parse the program, so the service would crash at every restart. If
+ * it stopped instead, nothing would start it after the upgrade, and a stopped keeper sends no alert. `<3>` marks an error in the journal.
+ */
+export const AWAIT_NODE_SCRIPT = `
+  program=$1;
+  can_start() { head -c 4 "$program" | grep -q ELF || node --version 2>&1 | grep -qE "^v(2[6-9]|[3-9][0-9]|[0-9]{3})"; };
+  can_start || echo "<3>ovnha needs Node.js 26.15 or newer. Install it, and this service will start by itself.";
+  until can_start; do sleep 10; done;
+  exec "$@"`;
+
+/** Lets a service that always restarts wait for a usable Node.js. */
+function awaitNode(text: string): string {
+  const script = AWAIT_NODE_SCRIPT.replaceAll("$", () => "$$").replaceAll("\n", " \\\n");
+  return text.replace(`/usr/bin/env ${PROGRAM} `, () => `/usr/bin/env sh -c '${script}' ovnha \\\n  ${PROGRAM} `);
 }
 
 /** Returns the names of the mount units that could hold a file, escaped as systemd.unit(5) describes. */

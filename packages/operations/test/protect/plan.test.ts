@@ -23,7 +23,8 @@ describe("the units", () => {
     for (const [, text] of Object.entries(texts).filter(([name]) => name.endsWith(".service"))) {
       expect(text).toContain("\nEnvironment=OVNHA_SITE=/etc/ovnha/other.yaml\n");
       // Under SELinux, a program outside a bin directory would stay in systemd's own domain.
-      expect(new Set(text.match(/(?<=^ExecStart=)\S+ \S+/gm))).toEqual(new Set([`/usr/bin/env ${PROGRAM}`]));
+      expect(new Set(text.match(/(?<=^ExecStart=)\S+/gm))).toEqual(new Set(["/usr/bin/env"]));
+      expect(text).toContain(` ${PROGRAM} `);
       expect(text).toContain("\nSyslogIdentifier=ovnha.mjs\n");
       expect(text).not.toMatch(/\/usr\/local\/bin|\/var\/backups/);
     }
