@@ -62,6 +62,10 @@ const TLS: Explanations = [
     "The server's certificate does not contain the name or address that the client uses. Connect to a name in the certificate, or reissue the certificate.",
   ],
   [
+    /alert unsupported certificate/,
+    `The peer does not accept the certificate for this purpose. A member is both a TLS server and a client, so check that its certificate's extended key usage has serverAuth and clientAuth. ${RELOAD_KEYS}`,
+  ],
+  [
     /unknown.ca\b|unknown (?:certificate )?authority|certificate verify failed|SELF_SIGNED_CERT|UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|CERT_SIGNATURE_FAILURE/i,
     `One side does not trust the other's certificate. Check that both use the same CA certificate, and that no certificate has expired or is not yet valid. ${RELOAD_KEYS}`,
   ],

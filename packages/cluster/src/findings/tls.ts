@@ -11,6 +11,7 @@ import {
   LACKS_TLS_FILE,
   linksRestoredMs,
   ownTlsFailures,
+  REJECTED_CERTIFICATE,
   serverOf,
 } from "./own-links.ts";
 import { explainTlsError, MISSING_KEY, RELOAD_KEYS } from "./socket-errors.ts";
@@ -99,7 +100,7 @@ export const tlsLinkFailed: FindingDefinition<"tls-link-failed"> = {
     explains: BROKEN_LINKS,
     standsAlone: () => true,
     lasts: "until restarted",
-    pattern: FAILED_HANDSHAKE,
+    pattern: new RegExp(`${FAILED_HANDSHAKE.source}|${REJECTED_CERTIFICATE.source}`),
     keep: (context, member, matching) =>
       matching.length === 0 || lacksTlsFiles(context, member) ? [] : ownTlsFailures(context, member),
     advise(_context, _member, matching) {

@@ -177,6 +177,10 @@ const RULES: readonly Rule[] = [
   { cause: "client-on-raft-port", own: ["no-answer", "member-silent", "client-port-silent"] },
   { cause: "wrong-protocol", own: ["no-answer", "member-silent", "bad-answer"] },
   { cause: "listen-failed", own: ["client-port-silent", "one-way-link"] },
+  // One member's status cannot tell a peer that is down from one with which TLS fails, but its log can.
+  ...(["tls-key-unusable", "tls-link-failed"] as const).map(
+    (cause): Rule => ({ cause, onlyWith: "peer-down", hidesName: true, own: ["peer-down"], any: OUTAGE }),
+  ),
   { cause: "peer-down", own: [...SILENCE, ...CRASHED, "follower-lagging"], any: OUTAGE },
   { cause: "no-active-server", any: ["member-silent", "relay-disconnected"] },
   { cause: "no-answer", own: CRASHED },

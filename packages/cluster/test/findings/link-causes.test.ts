@@ -18,6 +18,13 @@ const attempts = (error: string): string[] =>
   [1, 2, 3].map(
     (peer) => `reconnect|INFO|${addressOf(peer).replace("tcp", "ssl")}: connection attempt failed (${error})`,
   );
+const NOT_FOR_CLIENTS = "stream_ssl|WARN|SSL_read: error:0A000413:SSL routines::sslv3 alert unsupported certificate";
+const PEER = addressOf(1).replace("tcp", "ssl");
+/** With TLS 1.3, a peer rejects the certificate only after the connection is up. */
+const REJECTED = [
+  `reconnect|INFO|${PEER}: connected`,
+  `reconnect|WARN|${PEER}: connection dropped (Input/output error)`,
+];
 const twice = (...lines: string[]): string[] => [...lines, ...lines];
 
 /** Three running members without any link, which all have this log. */
@@ -81,6 +88,19 @@ describe("members that cannot connect to each other", () => {
   });
 
   test.each([
+    [/clientAuth/, twice(NOT_FOR_CLIENTS, ...REJECTED)],
+    // The rate limit of the log can drop every alert of the outgoing connections.
+    [/same CA/, twice(UNKNOWN_CA, ...REJECTED)],
+  ])("a certificate that is rejected after the handshake: %s", (remedy, lines) => {
+    const { cause, findings } = splitWith(timedLog(lines, 100));
+    expect(cause.finding).toMatchObject({ code: "tls-link-failed", remedy: { text: expect.stringMatching(remedy) } });
+    expect(JSON.stringify(findings)).not.toMatch(/partition|scanner/);
+    expect(JSON.stringify(explainPaste(timedLog(lines, 100)).logs)).not.toMatch(/scanner|harmless/);
+  });
+
+  test.each([
+    ["links that drop without a certificate error", timedLog(twice(...REJECTED), 100), "ssl"],
+    ["links that lasted, and a client of another CA", timedLog(twice(UNKNOWN_CA, ...REJECTED), 6_000), "ssl"],
     ["no log", "", "ssl"],
     ["no route", timedLog(attempts("No route to host"), 1_000), "ssl"],
     ["a client of another CA", timedLog(twice(UNKNOWN_CA), 6_000), "ssl"],
@@ -96,6 +116,16 @@ describe("members that cannot connect to each other", () => {
     const { cause, headline } = splitWith(logText, protocol);
     expect([cause.finding.code, headline]).toEqual(["network-split", expect.stringContaining("network partition")]);
   });
+});
+
+test("peers that were not asked are not blamed for a failing handshake", () => {
+  const built = withoutLinks(new SampleCluster(3), 1);
+  built.at(1).change(() => ({ role: "candidate", leader: "unknown" }));
+  Object.assign(built.at(1), { logText: timedLog(twice(UNTRUSTED), 6_000) });
+  withTls(built).members.splice(1);
+  const [cause] = worstCauses(assess(built.observation()));
+  expect(cause?.finding.code).toBe("tls-link-failed");
+  expect(cause?.consequences.map(({ code }) => code)).toContain("peer-down");
 });
 
 test("the errors of a link end when it connects, and a client's later ones do not", () => {
