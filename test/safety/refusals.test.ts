@@ -12,11 +12,8 @@ import { needsDoctor } from "../../packages/cli/src/cluster/gate.ts";
 import { printUnchecked } from "../../packages/cli/src/report/unchecked.ts";
 import { printProtection } from "../../packages/cli/src/report/unprotected.ts";
 import { fakeTerminal } from "../../packages/cli/test/support/terminal.ts";
-import { type Counterpart, OF_BACKUP, OF_CHECK_DIRS, OF_GATE } from "./refusals.ts";
-
-function codesOf(counterpart: Counterpart): readonly string[] {
-  return "onlyThere" in counterpart ? [] : counterpart;
-}
+import { CAUSES } from "./refusal-causes.ts";
+import { codesOf, OF_BACKUP, OF_CHECK_DIRS, OF_GATE } from "./refusals.ts";
 
 test("every counterpart exists, and the gate sends nobody to doctor for a reason without one", () => {
   const known: string[] = [...Object.keys(FINDINGS), ...NOTICES.map(({ code }) => code)];
@@ -26,6 +23,12 @@ test("every counterpart exists, and the gate sends nobody to doctor for a reason
     (code) => codesOf(OF_GATE[code]).length === 0,
   );
   expect(without.filter((code) => needsDoctor({ code, database: "", text: "" }))).toEqual([]);
+});
+
+test("the long test causes every finding of the directory check that doctor must repeat", () => {
+  const repeated = Object.entries(OF_CHECK_DIRS).filter(([, counterpart]) => codesOf(counterpart).length > 0);
+  const caused = Object.entries(CAUSES).filter(([, causes]) => Object.keys(causes).length > 0);
+  expect(new Set(caused.map(([code]) => code))).toEqual(new Set(repeated.map(([code]) => code)));
 });
 
 const FAULTS = [
@@ -90,19 +93,16 @@ test("doctor repeats the gate's objection to two quick exits, which are no crash
   ]);
 });
 
-test("doctor names the commands whose checks it has skipped", () => {
-  const printed = (profile: string, access: object, state: "working" | "not-set-up"): string => {
-    const site = parseSite(JSON.stringify({ profile, members: [{ name: "m1", address: "10.0.0.1", ...access }] }), "s");
-    const terminal = fakeTerminal({ columns: 500 });
-    printUnchecked(terminal, site, { protection: { parts: [{ name: "keeper", state, text: "" }] } }, {});
-    return terminal.text();
-  };
-  expect(printed("debian", { ssh: "m1" }, "not-set-up")).toBe("");
-  expect(printed("kube-ovn", { pod: { pod: "ovn-central-0" } }, "working").match(/`ovnha [^`]+`/g)).toEqual([
-    "`ovnha backup check-dirs --no-remember`",
-    "`ovnha gate`",
-    "`ovnha protect --check`",
-  ]);
+test("doctor says how to make each check that it could not make", () => {
+  const site = parseSite("profile: kube-ovn\nmembers: [{ name: m1, address: 10.0.0.1 }]\n", "site.yaml");
+  const terminal = fakeTerminal({ columns: 500 });
+  const unchecked = [
+    { what: "directories", members: ["m1"], paths: ["/etc/cni/net.d"] },
+    { what: "pods", members: ["m1"] },
+  ] as const;
+  printUnchecked(terminal, site, { unchecked }, {});
+  expect(terminal.text()).toContain("/etc/cni/net.d");
+  expect(terminal.text().match(/`ovnha [^`]+`/g)).toEqual(["`ovnha backup check-dirs --no-remember`", "`ovnha gate`"]);
 });
 
 test.each(["stopped", "needs-person", "proposing"])("doctor repeats why the keeper is %s", (state) => {

@@ -8,6 +8,11 @@ export type Counterpart =
   /** The command's own message is complete, and does not send the reader to `doctor`. The text says why `doctor` lacks it. */
   | { readonly onlyThere: string };
 
+/** Returns the codes of which `doctor` must report one. */
+export function codesOf(counterpart: Counterpart): readonly string[] {
+  return "onlyThere" in counterpart ? [] : counterpart;
+}
+
 const PASSING = { onlyThere: "it ends within seconds, or becomes a finding" };
 const NO_QUORUM = [
   "no-quorum",
@@ -66,16 +71,16 @@ export const OF_GATE: Readonly<Record<Exclude<GateVerdict["reasons"][number]["co
   NOT_CAUGHT_UP: PASSING,
   NOT_COMMITTED: PASSING,
   TOO_OLD: PASSING,
-  NOT_ASKED: { onlyThere: "it is about a server that the site file leaves out" },
-  PODS_NOT_READY: { onlyThere: "it needs all pods of a node, so doctor lists it as not checked" },
+  NOT_ASKED: ["restart-unsafe"],
+  PODS_NOT_READY: ["restart-unsafe"],
 };
 
 const OF_GUARD = { onlyThere: "it is about the guard's own identity file, which `protect --check` examines" };
 
 export const OF_CHECK_DIRS: Readonly<Record<CheckCode, Counterpart>> = {
   MISSING: ["file-missing", "file-not-open", "directory-unfit"],
-  NOT_A_FOLDER: ["file-missing", "file-unreadable"],
-  UNREADABLE: ["file-unreadable"],
+  NOT_A_FOLDER: ["file-missing", "file-unreadable", "directory-unfit"],
+  UNREADABLE: ["file-unreadable", "directory-unfit"],
   VOLATILE: ["storage-volatile", "directory-unfit"],
   READ_ONLY: ["directory-unfit"],
   NETWORK: ["directory-unfit"],
@@ -86,13 +91,14 @@ export const OF_CHECK_DIRS: Readonly<Record<CheckCode, Counterpart>> = {
   DAMAGED_FILE: ["file-damaged", "file-torn"],
   FILE_MISSING: ["file-missing"],
   WIPED: ["file-missing", "guard-blocked"],
-  IDENTITY_CHANGED: ["identity-changed", "cluster-id-mismatch", "address-changed", "guard-blocked"],
+  IDENTITY_CHANGED: ["identity-changed", "cluster-id-mismatch", "address-changed", "guard-blocked", "directory-unfit"],
   WENT_BACK: ["state-went-backwards", "guard-blocked"],
   EXPECTED_FILE: ["directory-unfit"],
   ADMITTED: { onlyThere: "it repeats an operator's decision" },
   IDENTITY_INSIDE: ["directory-unfit"],
   IDENTITY_UNKNOWN: OF_GUARD,
   NOT_REMEMBERED: OF_GUARD,
+  NOT_IN_POD: { onlyThere: "it is no fault, and doctor lists the same directories as not checked" },
 };
 
 /** The reasons why a new backup is not verified. */

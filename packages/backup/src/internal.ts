@@ -13,7 +13,14 @@ export { planDeletions } from "./catalogue/deletion.ts";
 export { readEmergencyEntry } from "./catalogue/edge/emergency.ts";
 export { type LogStart, readLogStart } from "./catalogue/edge/log-start.ts";
 export { checkMoment, withSiblings } from "./catalogue/edge/moment.ts";
-export { backupDirectoryOf, directoryStore, entriesIn, readableEntries, readSiteCopy } from "./catalogue/edge/read.ts";
+export {
+  backupDirectoryOf,
+  directoryStore,
+  contentsOf,
+  entriesIn,
+  readableEntries,
+  readSiteCopy,
+} from "./catalogue/edge/read.ts";
 export { backupOf } from "./catalogue/edge/search.ts";
 export {
   findUnreadableStream,
@@ -36,6 +43,7 @@ export { findRowLoss } from "./catalogue/row-loss.ts";
 export { SiteCatalogue } from "./catalogue/site-catalogue.ts";
 export { addressesIn, type BackupStore, listedStore, readStores } from "./catalogue/store.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";
+export { checkIdentityInUse, readIdentityText, type ServerInUse } from "./directories/edge/identity-in-use.ts";
 export { checkDirectoriesInUse, type DirectoryInUse } from "./directories/edge/in-use.ts";
 export { placesOf } from "./directories/places.ts";
 export { checkIdentityPath } from "./directories/verdict.ts";

@@ -13,6 +13,8 @@ const backup = { database: "OVN_Northbound", ageMaxMs: 86_400_000, last, earlier
 
 export const FAULTS_OF_OTHER_COMMANDS: readonly [string, Partial<NoticeFacts>][] = [
   ["warning backup-failed", { backups: [{ ...backup, failed: { path: "/b/nb.db", losses: [] } }] }],
+  ["warning backup-blocked", { backups: [backup], backupDisk: { freeBytes: 0, isReadOnly: false } }],
+  ["info backup-blocked", { backups: [backup], backupDisk: { freeBytes: 9, isReadOnly: true } }],
   ["warning storage-volatile", { directories: [{ member: "m0", path: "/db", volatileType: "tmpfs", warnings: [] }] }],
   ["info directory-unfit", directoryWith("MODE")],
   ["info directory-unfit", directoryWith("READ_ONLY")],

@@ -14,4 +14,5 @@ export { outlineRecovery } from "./planners/recover/plan.ts";
 export { withAlternative } from "./planners/restore/edge/alternative.ts";
 export { checkAccepted } from "./survey/accepted-warnings.ts";
 export { gate, PROGRESS } from "./execute/gate/gate.ts";
+export { checkServices } from "./protect/check/edge/check.ts";
 export { gateObstacles } from "./examine/gate-obstacles.ts";

@@ -13,6 +13,11 @@ export type Places = {
   readonly layouts: readonly Pick<DatabaseLayout, "file" | "pidFile">[];
 };
 
+/** Returns whether the check runs in the member's pod, and so sees the container instead of the node. */
+export function isThroughPod({ host }: SiteMember, isHere: boolean): boolean {
+  return !isHere && host.kind === "pod";
+}
+
 /** The folders and files to check. A site can keep databases elsewhere than its profile; the rules follow them. */
 export function placesOf(
   { profile }: Site,
@@ -28,7 +33,9 @@ export function placesOf(
   const inVolumes = (path: string): string => relocate(path, volumes ? { "/var/lib/docker/volumes": volumes } : {});
   const usualFolder = (key: DatabaseKey): string => inVolumes(folderOf(profile.databases[key].file));
   const rules = profile.directories.flatMap((usual) => {
-    const rule = { ...usual, path: inVolumes(usual.path) };
+    // Kubernetes sets the owner and the mode of a volume, and a pod may depend on both.
+    const access = isThroughPod(member, isHere) ? { owner: undefined, forbiddenMode: 0 } : {};
+    const rule = { ...usual, ...access, path: inVolumes(usual.path) };
     const keys = (["nb", "sb"] as const).filter((key) => rule.holds === "databases" && usualFolder(key) === rule.path);
     const folders =
       keys.length === 0

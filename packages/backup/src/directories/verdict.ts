@@ -7,7 +7,7 @@
  */
 import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { shellWord } from "@ovnha/client/util/shell-word";
-import { compareIdentity, type Remembered, type RememberedFile } from "./identity.ts";
+import { compareIdentity, type IdentityFinding, type Remembered, type RememberedFile } from "./identity.ts";
 import { classifyMount, type Mount } from "./mounts.ts";
 import { type DirectoryRule, folderOf } from "@ovnha/cluster/internal/core";
 
@@ -68,6 +68,8 @@ export interface CheckFacts {
   readonly identityPath: string | undefined;
   /** The file system of the identity file, if it is in RAM. */
   readonly identityInRam?: string | undefined;
+  /** The paths of the node that the check cannot see, because it runs in a pod. */
+  readonly hidden?: readonly string[] | undefined;
 }
 
 export type CheckSeverity = "refuse" | "warn" | "note";
@@ -93,7 +95,8 @@ export type CheckCode =
   | "WIPED"
   | "IDENTITY_CHANGED"
   | "WENT_BACK"
-  | "ADMITTED";
+  | "ADMITTED"
+  | "NOT_IN_POD";
 
 export interface CheckFinding {
   readonly code: CheckCode;
@@ -134,6 +137,15 @@ export function checkFolders(rules: readonly DirectoryRule[], facts: CheckFacts)
         "if the server stopped unexpectedly, check its log. You can leave the PID file, because the server replaces it when it starts",
     });
   findings.push(...checkFiles(facts, fine));
+  const { hidden = [] } = facts;
+  if (hidden[0] !== undefined)
+    findings.push({
+      code: "NOT_IN_POD",
+      severity: "note",
+      path: hidden[0],
+      message: `the pod cannot see these paths of its node, so they were not checked: ${hidden.join(", ")}`,
+      remedy: "run `ovnha backup check-dirs --no-remember` on the node itself",
+    });
   return { host: facts.host, fit: findings.every(({ severity }) => severity !== "refuse"), findings, fine };
 }
 
@@ -258,6 +270,18 @@ export function checkIdentityPath(path: string | undefined, files: readonly stri
   return [{ code: "IDENTITY_INSIDE", severity: "warn", path, message, remedy }];
 }
 
+/** Returns the warning about an identity file that exists, but cannot be used. */
+export function unreadableIdentity(path: string, message: string): CheckFinding {
+  const remedy = `repair or delete ${path}. Until then, this check detects only a missing or damaged database file. Before you delete the identity file, check that the database files belong to this member. To create a new one, run \`ovnha backup check-dirs\``;
+  return { code: "UNREADABLE", severity: "warn", path, message, remedy };
+}
+
+/** Returns the finding for a database file that differs from its saved identity. */
+export function identityFinding(path: string, { change, message, remedy, fatal }: IdentityFinding): CheckFinding {
+  const code = change === "wiped" ? "WIPED" : change === "went-back" ? "WENT_BACK" : "IDENTITY_CHANGED";
+  return { code, severity: fatal ? "refuse" : "warn", path, message, remedy };
+}
+
 function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
   const findings: CheckFinding[] = [];
   const { remembered, identityPath, identityError } = facts;
@@ -271,13 +295,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       remedy: "keep the identity file on a disk",
     });
   if (identityPath !== undefined && identityError !== undefined)
-    findings.push({
-      code: "UNREADABLE",
-      severity: "warn",
-      path: identityPath,
-      message: identityError,
-      remedy: `repair or delete ${identityPath}. Until then, this check detects only a missing or damaged database file. Before you delete the identity file, check that the database files belong to this member. To create a new one, run \`ovnha backup check-dirs\``,
-    });
+    findings.push(unreadableIdentity(identityPath, identityError));
   for (const file of facts.files) {
     const path = pathOf(file);
     if (file.state === "unreadable") {
@@ -318,14 +336,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       continue;
     }
     const changes = compareIdentity(before, file.state === "present" ? file.file : undefined, identityPath);
-    for (const { change, message, remedy, fatal } of changes)
-      findings.push({
-        code: change === "wiped" ? "WIPED" : change === "went-back" ? "WENT_BACK" : "IDENTITY_CHANGED",
-        severity: fatal ? "refuse" : "warn",
-        path,
-        message,
-        remedy,
-      });
+    findings.push(...changes.map((change) => identityFinding(path, change)));
     if (changes.length === 0) fine.push(`${path}: matches the saved identity (${before.sid ?? "standalone"})`);
   }
   return findings;

@@ -6,7 +6,6 @@ import { outlineRecovery } from "@ovnha/operations/internal";
 import {
   type AdvisedExamination,
   adviseNextStep,
-  checkProtection,
   type Examination,
   type OutageSummary,
   summarizeOutage,
@@ -27,6 +26,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { count, duration, print, printNote } from "../terminal/text.ts";
 import { completeRemedies, withSiteOptions } from "../report/advice.ts";
 import { conclude, type NextStep, noticesBefore, printLastLines } from "../report/conclusion.ts";
+import { EarlyProtection } from "./early-protection.ts";
 import { keepHistory, readHistory } from "./history.ts";
 import { type Notice, printNotices, typedNotices } from "../report/notices.ts";
 import { printHeadline } from "../report/headline.ts";
@@ -73,6 +73,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 const LACK_OF_PROTECTION: readonly string[] = [
   "backup-stale",
   "backup-failed",
+  "backup-blocked",
   "storage-volatile",
   "restart-unsafe",
   "backup-lagging",
@@ -86,17 +87,22 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   if (flags.accept?.includes("content-lost") === true) await accept(site, flags, terminal);
   const earlier = await readHistory(flags.history);
   const { samples, probe, content } = flags;
-  const found = await examineShown(site, flags, terminal, { samples, probe, content, history: earlier });
+  const memory = memoryOf(site, terminal);
+  using services = new EarlyProtection(site, samples, memory, terminal.signal);
+  const onSample = services.onSample.bind(services);
+  const found = await examineShown(site, flags, terminal, { samples, probe, content, history: earlier, onSample });
   const examined = await adviseShown(site, found, terminal);
   const { health, observation, verdict, causes, probes, contents, operations, nextStep, logErrors } = examined;
   const recovery = outlineRecovery(site, observation, { history: examined.before });
   const notices = typedNotices(examined.notices, flags);
   // During a fault or an operation, the last lines must be about that.
   const hasFault = notices.some(({ severity, code }) => severity !== "info" && !LACK_OF_PROTECTION.includes(code));
-  const isCalm = exitOfHealth(verdict.health) === EXIT.good && !hasFault && operations.length === 0;
-  const asked = { memory: memoryOf(site, terminal), observation, quick: true, signal: terminal.signal };
-  const protection = isCalm ? await checkProtection(site, asked) : undefined;
-  const outage = await summarizeOutage(site, examined, { memory: asked.memory, signal: terminal.signal });
+  const isServing = exitOfHealth(verdict.health) === EXIT.good && operations.length === 0;
+  const isCalm = isServing && !hasFault;
+  // A warning can last for months, and a broken service may be its cause, as for a silent keeper.
+  const isUrgent = !isServing || notices.some(({ severity }) => severity === "critical");
+  const protection = isUrgent ? undefined : await services.result(observation);
+  const outage = await summarizeOutage(site, examined, { memory, signal: terminal.signal });
   const lostProtection = protection && lostParts(protection);
   const report = {
     health,
@@ -114,7 +120,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   );
   if (flags.json === true) {
     const result = { health, observation, verdict, causes, recovery, nextStep, probes, contents, operations, notices };
-    const unprotected = protection && typedUnprotected(protection.unprotected, flags);
+    const unprotected = isCalm ? typedUnprotected(protection?.unprotected ?? [], flags) : undefined;
     printJson(terminal, {
       ...result,
       changes: examined.changes,
@@ -145,6 +151,8 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     const shownOthers = noticesBefore({ ...report, notices: others }, conclusion);
     printNotices(terminal, endsWithRecovery ? shownOthers.map(shortenNotice) : shownOthers);
     if (!isCalm) printUnchecked(terminal, site, examined, flags);
+    if (!isCalm && protection !== undefined)
+      printProtection(terminal, { ...protection, unprotected: [] }, notices, flags);
     printTasks(terminal, tasks, { ...flags, accept: [] });
     if (outage !== undefined)
       printSummary(terminal, outage, {
@@ -156,9 +164,9 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       });
     const scope = examined.unchecked?.length ? "in what ovnha can see " : "";
     printLastLines(terminal, report, conclusion, `${scope}(checked ${count(samples, "time")}).`);
-    if (isCalm) printUnchecked(terminal, site, { ...examined, protection }, flags);
+    if (isCalm) printUnchecked(terminal, site, examined, flags);
     printCommandAfterTasks(terminal, tasks, { ...flags, accept: [] });
-    if (protection !== undefined) printProtection(terminal, protection, notices, flags);
+    if (isCalm && protection !== undefined) printProtection(terminal, protection, notices, flags);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);
 }

@@ -14,8 +14,8 @@ export function typedUnprotected(found: readonly Unprotected[], flags: SiteFlags
 
 /** The codes of the notices and the missing protections that describe a fault of the same part. */
 const CODES_OF_PART: Partial<Record<ProtectionPart["name"], readonly string[]>> = {
-  keeper: ["no-keeper"],
-  backups: ["no-backups", "backup-stale"],
+  keeper: ["no-keeper", "in-ram"],
+  backups: ["no-backups", "backup-stale", "in-ram"],
   "continuous-backup": ["no-continuous-backup", "backup-lagging"],
   offsite: ["offsite-lagging"],
   "disk-guards": ["no-guard"],

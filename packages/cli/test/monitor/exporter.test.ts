@@ -84,7 +84,8 @@ test("the last good backup is reported, and doctor names the command when it is 
   expect(await notices()).toEqual(none);
   takenIn(0);
   truncateSync(join(backups, manifest.file.name), 10);
-  expect(await notices()).toEqual(none);
+  const damaged = expect.objectContaining({ code: "backup-failed", text: expect.stringContaining("is damaged") });
+  expect(await notices()).toEqual([...none, damaged]);
 });
 
 test("stale chassis are counted, and certificates are read from files and servers", async () => {

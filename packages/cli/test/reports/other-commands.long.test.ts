@@ -1,9 +1,9 @@
 /** On real servers, `ovnha doctor` names what other commands have found, and stops naming it after the remedy. */
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { checkDirectories } from "@ovnha/backup";
 import { readSite, siteOfRemotes } from "@ovnha/cluster";
-import { adviseNextStep, type Examination, examine } from "@ovnha/operations";
+import { adviseNextStep, type Examination, examine, SiteMemory, stateFolder } from "@ovnha/operations";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { type Loopback, type LoopbackServer, ovnha, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -54,6 +54,28 @@ describe.skipIf(realOvs() === "skip")("doctor", { timeout: 240_000 }, () => {
     expect((await noticeOf(lab, "directory-unfit"))?.text).toContain(message);
     chmodSync(directory, 0o750);
     expect((await noticeOf(lab, "directory-unfit"))?.text ?? "").not.toContain(message);
+  });
+
+  test("checks the services beside a warning, and repeats an unlisted server", async () => {
+    const lab = await startOvn(["nb"]);
+    const server = lab.server("m2");
+    symlinkSync(`${server.run}.ctl`, join(dirname(server.run), "ovnsb_db.ctl"));
+    const site = await readSite(lab.path);
+    const memory = new SiteMemory(site, stateFolder(site, lab.environment));
+    await memory.recordDecision({
+      atMs: Date.now() - 3_600_000,
+      state: "idle",
+      text: "",
+      actionsToday: 0,
+      actionsPerDay: 6,
+    });
+
+    const { notices, lostProtection } = JSON.parse((await ovnha(lab, ["doctor", "--json"])).output);
+    expect(notices).toMatchObject([
+      { code: "keeper-silent", severity: "warning" },
+      { code: "restart-unsafe", text: expect.stringContaining("m2 also has a server") },
+    ]);
+    expect(lostProtection).toMatchObject([{ name: "keeper", state: "failing" }]);
   });
 
   test("names a wrong key path until the server has its key again", async () => {

@@ -1,4 +1,5 @@
-/** A backup that `ovnha backup take` or `ovnha backup verify` has refused to mark as good. */
+/** A backup that `ovnha backup take` cannot write, or that it or `ovnha backup verify` has refused to mark as good. */
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { advised, ovnha } from "../advice/advice.ts";
 import type { NoticeDefinition } from "./types.ts";
 
@@ -40,5 +41,31 @@ export const backupFailed: NoticeDefinition = {
       ]),
       command: [],
     };
+  },
+};
+
+export const backupBlocked: NoticeDefinition = {
+  code: "backup-blocked",
+  severity: "warning",
+  title: "the next backup cannot be written",
+  explanation:
+    "The backup directory has less free space than the last backups needed. If it is read-only instead, this is only information, because another machine may take the backups.",
+  ...advised({ text: "Make room on that disk, then run {command}.", command: ovnha("backup take") }),
+  command: ["ovnha", "backup", "take"],
+  check({ backups = [], backupFolder, backupDisk }) {
+    if (backupDisk === undefined) return undefined;
+    if (backupDisk.isReadOnly)
+      return {
+        text: `The backup directory ${backupFolder} is read-only, so this machine cannot take a backup.`,
+        severity: "info",
+        ...advised({
+          text: "If it should, look for disk errors in the kernel log, remount the file system read-write, and run {command}.",
+          command: ovnha("backup take"),
+        }),
+      };
+    const neededBytes = backups.reduce((sum, { last }) => sum + (last?.bytes ?? 0), 0);
+    if (backupDisk.freeBytes > neededBytes) return undefined;
+    const need = neededBytes === 0 ? "" : `, but the last backup needed ${formatBytes(neededBytes)}`;
+    return { text: `The backup directory ${backupFolder} has ${formatBytes(backupDisk.freeBytes)} free${need}.` };
   },
 };

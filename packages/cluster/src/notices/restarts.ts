@@ -31,7 +31,7 @@ const directoryUnfit: NoticeDefinition = {
   severity: "info",
   title: "a member's directory does not pass the directory check",
   explanation:
-    "`ovnha backup check-dirs` warns about the directory's owner, mode, free space, file system or content. The severity rises to warning if the file system of a database is read-only.",
+    "`ovnha backup check-dirs` warns about the directory's owner, mode, free space, file system or content, or would refuse the next start because the member's saved identity is outdated. The severity rises to warning if the file system of a database is read-only.",
   remedy: "Run the directory check for the member, and follow its remedies.",
   command: ["ovnha", "backup", "check-dirs", "--no-remember", "MEMBER"],
   check({ directories = [] }) {
@@ -58,7 +58,7 @@ const restartUnsafe: NoticeDefinition = {
   severity: "info",
   title: "the databases work, but the gate would not allow a restart",
   explanation:
-    "`ovnha gate` stays shut because of the members' versions, pods or recent exits, or because the site file does not list exactly the cluster's members. The severity rises to warning if a new pod would start without its database file.",
+    "`ovnha gate` stays shut because of the members' versions, pods or recent exits, or because the site file does not list exactly the cluster's members and their servers. The severity rises to warning if a new pod would start without its database file.",
   remedy: "Resolve this before you restart any member. Then check that the gate is open.",
   command: ["ovnha", "gate"],
   check: ({ restartObstacles = [] }) =>

@@ -64,6 +64,7 @@ type NoticeCode =
   | "content-differs"
   | "backup-stale"
   | "backup-failed"
+  | "backup-blocked"
   | "backup-shrank"
   | "backup-lagging"
   | "offsite-lagging"
@@ -146,7 +147,7 @@ export type ClusterDoubt = {
   readonly lacksKeys?: boolean | undefined;
 };
 
-/** One of a member's directories. */
+/** One of a member's directories, or its identity file. */
 type MemberDirectory = {
   readonly member: string;
   readonly path: string;
@@ -154,6 +155,8 @@ type MemberDirectory = {
   readonly volatileType?: string | undefined;
   /** It has a database file, and its file system is read-only for every process. */
   readonly blocksWrites?: boolean | undefined;
+  /** It could not be checked. An unread database directory shows in the observation instead. */
+  readonly isUnread?: boolean | undefined;
   /** The other findings of the directory check. */
   readonly warnings: readonly { readonly code: string; readonly message: string; readonly remedy: string }[];
 };
@@ -184,6 +187,8 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   /** The reader has just run `doctor`, so a notice that would name it again has an empty command, unless it asks to wait. */
   readonly isForDoctor?: boolean | undefined;
   readonly backupFolder?: string | undefined;
+  /** The file system of that folder. */
+  readonly backupDisk?: { readonly freeBytes: number; readonly isReadOnly: boolean } | undefined;
   /** Formats a number of ms. */
   readonly duration: (ms: number) => string;
 };

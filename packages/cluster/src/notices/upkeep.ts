@@ -3,7 +3,7 @@ import { localTlsError } from "../findings/local-tls.ts";
 import { advised, ovnha } from "../advice/advice.ts";
 import { describeSetAside } from "../observe/surroundings/set-aside.ts";
 import { isBroken } from "./databases.ts";
-import { backupFailed } from "./failed-backup.ts";
+import { backupBlocked, backupFailed } from "./failed-backup.ts";
 import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
 
 /** A test write that takes longer is slow. */
@@ -92,6 +92,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
       ),
   },
   backupFailed,
+  backupBlocked,
   {
     code: "backup-shrank",
     severity: "warning",

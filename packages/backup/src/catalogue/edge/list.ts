@@ -35,6 +35,8 @@ export type BackupFolder = {
   readonly backups: readonly ListedBackup[];
   /** Manifests that cannot be read, and manifests whose backup is missing or has another size. Also an archive that is damaged. */
   readonly broken: readonly { readonly path: string; readonly problem: string }[];
+  /** The backups among `broken` whose file has another size than its manifest says, as after a truncation. */
+  readonly resized?: readonly string[];
   /** What a killed process left: hidden drafts, and files that belong to a backup which does not exist. */
   readonly debris: readonly { readonly path: string; readonly modifiedMs: number }[];
 };
@@ -55,6 +57,7 @@ export async function listBackups(folder: string, nowMs: number = Date.now()): P
   const backups: ListedBackup[] = [];
   const broken: { path: string; problem: string }[] = [];
   const debris: { path: string; modifiedMs: number }[] = [];
+  const resized: string[] = [];
   const all = new Set(names);
   const paths = names.filter(isManifestName).map((name) => join(folder, name.slice(0, -MANIFEST_SUFFIX.length)));
   const ahead = await readAhead([...paths.map(manifestName), ...paths.map(verifiedName)], paths);
@@ -76,11 +79,12 @@ export async function listBackups(folder: string, nowMs: number = Date.now()): P
       debris.push({ path, modifiedMs: (await modified(path)) ?? 0 });
     } catch (error) {
       broken.push({ path, problem: (error as Error).message });
+      if (error instanceof BackupError && error.code === "DAMAGED") resized.push(error.path ?? path);
     }
   }
   const archive = await archiveAround(`${folder}/`);
   if (archive?.damage !== undefined) broken.push({ path: archive.path, problem: archive.damage.message });
-  return { backups: sortedBackups(backups, nowMs), broken, debris };
+  return { backups: sortedBackups(backups, nowMs), broken, debris, ...(resized.length > 0 && { resized }) };
 }
 
 function isManifestName(name: string): boolean {

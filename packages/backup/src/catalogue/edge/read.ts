@@ -16,8 +16,14 @@ import { continuousEntriesIn } from "./streams.ts";
  * @throws BackupError `NOT_FOUND`, `IO`, `LIMIT`
  */
 export async function entriesIn(backups: string): Promise<CatalogueEntry[]> {
-  const periodic = (await listBackups(backups)).backups.map(manifestEntry);
-  return mostRecentFirst([...periodic, ...(await continuousEntriesIn(join(backups, STREAM_DIRECTORY)))], Date.now());
+  return (await contentsOf(backups)).entries;
+}
+
+/** Like {@link entriesIn}. `resized` has the paths of the periodic backups that are no entries, because their size has changed. */
+export async function contentsOf(backups: string): Promise<{ entries: CatalogueEntry[]; resized: readonly string[] }> {
+  const { backups: periodic, resized = [] } = await listBackups(backups);
+  const continuous = await continuousEntriesIn(join(backups, STREAM_DIRECTORY));
+  return { entries: mostRecentFirst([...periodic.map(manifestEntry), ...continuous], Date.now()), resized };
 }
 
 /** Like {@link entriesIn}, for one database in several directories. What cannot be read is left out, and hides nothing else. */

@@ -12,7 +12,8 @@ import { needsAdmission, withAdmission, withoutIds } from "../admission.ts";
 import { blockingVerdict } from "../guard-verdict.ts";
 import { formatRemembered, IDENTITY_PATH, type Remembered, type RememberedFile } from "../identity.ts";
 import { parseMounts } from "../mounts.ts";
-import { type Places, placesOf } from "../places.ts";
+import { isThroughPod, type Places, placesOf } from "../places.ts";
+import { withoutHidden } from "../pod-view.ts";
 import { type CheckFacts, type CheckFinding, type CheckVerdict, type DatabaseFacts, checkFolders } from "../verdict.ts";
 import { readAdmission, useAdmission } from "./admission.ts";
 import { type Inspector, localInspector, remoteInspector } from "./inspector.ts";
@@ -129,7 +130,8 @@ export async function checkMember(
     const admission = lines !== undefined && needsAdmission(state, lines) ? lines : undefined;
     servers.push({ key, file, paths, isMissing: state.state === "missing", admission });
   }
-  let found = checkFolders(rules, facts);
+  const seen = isThroughPod(member, inspector.isHere) ? withoutHidden(site, rules, facts) : { rules, facts };
+  let found = checkFolders(seen.rules, seen.facts);
   for (const { admission, file, paths } of servers) if (admission) found = withAdmission(found, file, paths);
   const refusalsOf = (key: DatabaseKey): CheckFinding[] => {
     const { paths = [] } = servers.find((server) => server.key === key) ?? {};

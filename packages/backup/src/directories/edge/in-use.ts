@@ -3,6 +3,7 @@ import type { DirectoryRule } from "@ovnha/cluster/internal/core";
 import { parseSpace, SPACE_FORMAT, usableBytes } from "@ovnha/cluster/internal";
 import type { Runner } from "@ovnha/runner";
 import { describeRamMount, type Mount, mountOf, parseMounts } from "../mounts.ts";
+import { isVisibleInPod } from "../pod-view.ts";
 import { type CheckFinding, checkFolder, type DirectoryFacts } from "../verdict.ts";
 
 /**
@@ -11,12 +12,13 @@ import { type CheckFinding, checkFolder, type DirectoryFacts } from "../verdict.
  */
 const DIRECTORY_SCRIPT = `
 while [ $# -gt 0 ]; do
-  if [ -e "$1" ]; then (
+  if [ -d "$1" ]; then (
     cd -P -- "$1" && pwd -P &&
       stat -L -c '%u %g %a %U %G' -- . "$2" &&
       stat -f -c '${SPACE_FORMAT} %d %c' . &&
       { [ "$3" = no ] || ls -A; }
-  ) else
+  ) elif [ -f "$1" ]; then echo file
+  else
     parent=$1
     until [ -e "$parent" ]; do parent=$(dirname -- "$parent"); done
     [ ! -x "$parent" ] || echo missing
@@ -29,15 +31,22 @@ exec cat /proc/self/mountinfo
 
 const COMMAND_MS = 5_000;
 
-/** `file` is a database file in the directory. */
-export type DirectoryInUse = { readonly rule: DirectoryRule; readonly file?: string | undefined };
+export type DirectoryInUse = {
+  readonly rule: DirectoryRule;
+  /** A database file in the directory. */
+  readonly file?: string | undefined;
+  /** The command runs in a pod. */
+  readonly isInPod?: boolean | undefined;
+};
 
 export type CheckedDirectory = {
   readonly findings: readonly CheckFinding[];
   readonly isFileSystemReadOnly: boolean;
+  /** It cannot be read, or belongs to a node whose pod does not see it. */
+  readonly isUnread?: true;
 };
 
-/** Returns what `checkDirectories` finds in each of these directories. One that cannot be read has no findings. */
+/** Returns what `checkDirectories` finds in each of these directories. */
 export async function checkDirectoriesInUse(
   runner: Runner,
   directories: readonly DirectoryInUse[],
@@ -50,9 +59,11 @@ export async function checkDirectoriesInUse(
   const mounts = parseMounts(reports.pop() ?? "");
   return directories.map((directory, index) => {
     const facts = parseDirectory(directory, reports[index] ?? "", mounts);
+    if (facts === undefined || (directory.isInPod === true && !isVisibleInPod(directory.rule, facts)))
+      return { findings: [], isFileSystemReadOnly: false, isUnread: true };
     return {
-      findings: facts === undefined ? [] : findingsOf(directory, facts, mounts),
-      isFileSystemReadOnly: facts?.state === "present" && facts.mount?.isFileSystemReadOnly === true,
+      findings: findingsOf(directory, facts, mounts),
+      isFileSystemReadOnly: facts.state === "present" && facts.mount?.isFileSystemReadOnly === true,
     };
   });
 }
@@ -60,7 +71,8 @@ export async function checkDirectoriesInUse(
 function findingsOf({ rule, file }: DirectoryInUse, facts: DirectoryFacts, mounts: readonly Mount[]): CheckFinding[] {
   const findings = checkFolder(rule, facts, file !== undefined);
   // A host without a chassis or without TLS lacks those directories, and a missing database has a finding of its own.
-  if (facts.state !== "present") return rule.expected === undefined ? [] : findings;
+  if (facts.state === "missing") return rule.expected === undefined ? [] : findings;
+  if (facts.state !== "present") return findings;
   // An overlay gets the other directories back from its image.
   const isRestored = file === undefined && describeRamMount(facts.realPath, mounts) === undefined;
   return findings.filter(({ code }) => !(isRestored && code === "VOLATILE"));
@@ -74,6 +86,7 @@ function parseDirectory(
   mounts: readonly Mount[],
 ): DirectoryFacts | undefined {
   if (text === "missing\n") return { state: "missing", path };
+  if (text === "file\n") return { state: "not a folder", path, what: "a file" };
   const [head, realPath = "", uid, gid, mode = "", user, group, fileUid, space = "", freeInodes, inodes] =
     REPORT.exec(text) ?? [];
   if (head === undefined) return undefined;

@@ -1,7 +1,9 @@
 /** The last good backup of each database, by the manifests in the site's folder. */
+import { access, constants, statfs } from "node:fs/promises";
 import { withoutKeyRows } from "@ovnha/client/internal/core";
+import type { CatalogueEntry } from "@ovnha/backup";
 import {
-  entriesIn,
+  contentsOf,
   isContinuous,
   listStreams,
   type ManifestEntry,
@@ -11,7 +13,9 @@ import {
   totalRows,
 } from "@ovnha/backup/internal";
 import type { Observation, Site } from "@ovnha/cluster";
-import { DATABASE_OF, serverRowOf } from "@ovnha/cluster/internal/core";
+import type { NoticeFacts } from "@ovnha/cluster/core";
+import { baseName, DATABASE_OF, serverRowOf } from "@ovnha/cluster/internal/core";
+import { usableBytes } from "@ovnha/cluster/internal";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { checkMount } from "../../memory/edge/mount.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
@@ -28,7 +32,7 @@ export async function readBackups(
   if (site.backups === undefined) return [];
   await checkMount(site.backups, signal);
   const ageMaxMs = backupAgeMaxMs(site);
-  const entries = await entriesIn(site.backups);
+  const { entries, resized } = await contentsOf(site.backups);
   const lagOf = await readStreamLags(site.backups, entries.filter(isContinuous));
   const uploads = site.offsite === undefined ? undefined : await readUploadLags(site.backups, site.offsite);
   const directory = site.backups;
@@ -43,7 +47,8 @@ export async function readBackups(
     const sound = catalogue.lastSound();
     // A backup that has lost rows does not reset the age, but its size must show that loss.
     const last = newest && sound && { ...newest, atMs: sound.endMs };
-    const failed = failureOf(catalogue, seen, acceptances[at]?.acceptedMs);
+    const failed =
+      newestIfResized(database, resized, stored) ?? failureOf(catalogue, seen, acceptances[at]?.acceptedMs);
     // The scheduled job succeeds without an interconnection database, so only the age shows that its backups have stopped.
     if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb)
       return [{ database, ageMaxMs, last, earlier, failed }];
@@ -52,6 +57,20 @@ export async function readBackups(
     const offsite = uploads?.filter((one) => one.database === database && (one.kind === "periodic" || continuous));
     return [{ database, ageMaxMs, last, earlier, failed, continuous, offsite }];
   });
+}
+
+/** The name of a backup has its database, and then the time at which it was taken. */
+function newestIfResized(
+  database: string,
+  resized: readonly string[],
+  stored: readonly CatalogueEntry[],
+): BackupSample["failed"] {
+  const intact = stored.filter(({ kind }) => kind === "periodic").map(({ path }) => path);
+  const path = [...resized, ...intact]
+    .filter((each) => baseName(each).startsWith(`${database}-`))
+    .sort()
+    .at(-1);
+  return path !== undefined && resized.includes(path) ? { path, losses: [] } : undefined;
 }
 
 function failureOf(
@@ -68,6 +87,25 @@ function failureOf(
 function sizeOf({ manifest, endMs }: ManifestEntry): NonNullable<BackupSample["last"]> {
   const durableRows = totalRows({ rows: withoutLearnedTables(withoutKeyRows(manifest)) });
   return { atMs: endMs, bytes: manifest.file.bytes, rows: totalRows(manifest), durableRows };
+}
+
+/** Returns what the backup directory's file system offers to the next backup, or undefined if this machine has no such directory. */
+export async function readBackupDisk({ backups }: Site, signal: AbortSignal): Promise<NoticeFacts["backupDisk"]> {
+  if (backups === undefined) return undefined;
+  try {
+    await checkMount(backups, signal);
+    const space = await statfs(backups);
+    // A lack of permission says nothing about the user who takes the backups, which is usually root.
+    const isReadOnly = await access(backups, constants.W_OK).then(
+      () => false,
+      ({ code }: NodeJS.ErrnoException) => code === "EROFS",
+    );
+    const hasInodes = space.files === 0 || space.ffree > 0;
+    return { freeBytes: hasInodes ? usableBytes(space, true) : 0, isReadOnly };
+  } catch {
+    // `readBackups` reports why the directory cannot be read.
+    return undefined;
+  }
 }
 
 /** Returns whether a continuous backup is set up in the site's backup directory. An unreadable directory may have one. */

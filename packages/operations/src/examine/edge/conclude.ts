@@ -30,7 +30,7 @@ export function conclude(
   { values, sources, isFollowed, ...evidence }: Evidence,
   isFull: boolean,
 ): Examination {
-  const { tables: tableSizes, rewrites: rewritten, identity: doubts, directories, restarts, ...others } = values;
+  const { tables: tableSizes, rewrites: rewritten, identity: doubts, directories, restarts, space, ...others } = values;
   const { operations: work, northd: readings, chassis, limits, claims: contested, kubernetes, ...samples } = others;
   const { operations = [], leftovers } = work ?? {};
   const isChanging = operations.length > 0;
@@ -43,7 +43,9 @@ export function conclude(
     rewritten,
     doubts,
     directories: isFollowed ? directories?.map(withoutReadOnly) : directories,
-    restartObstacles: restarts,
+    restartObstacles: restarts?.obstacles,
+    // A service that follows a site may have its backups mounted read-only on purpose.
+    backupDisk: isFollowed && space?.isReadOnly ? undefined : space,
     sources: isFull ? sources : {},
   };
   const probes = probeSamples(evidence.probes);

@@ -32,6 +32,8 @@ export interface ExamineOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called with what takes time. */
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** Called with each sample of `examine`, so that other checks can use it during the pauses. */
+  readonly onSample?: ((observation: Observation, verdict: Verdict) => void) | undefined;
   /** Called once for each new reason why a source, such as `backups`, cannot be read. */
   readonly onUnreadable?: ((source: string, reason: string) => void) | undefined;
 }

@@ -96,6 +96,7 @@ export class Examiner implements Disposable {
       const observation = await this.#observe(questionsAt(depth, more));
       const tracked = await context.memory.track(this.#history, observation);
       context.earlier ??= observation;
+      this.#options.onSample?.(observation, tracked.verdict);
       // The pauses between the last samples hide the time that this takes.
       if (depth === "full" && more > -SAMPLES.usual) changes ??= readChanges(context.reach, observation);
       if (more >= 0 && !needsMore(depth, tracked.verdict, more)) {
@@ -103,7 +104,9 @@ export class Examiner implements Disposable {
         if (changes === undefined) return this.#conclude(evidence);
         const examination = this.#concludeWithChanges(evidence, await changes);
         const warnings = findLogWarnings(observation, examination, context.readings.at(-1)?.members);
-        return { ...examination, ...warnings, unchecked: findUnchecked(observation, await changes) };
+        const { directories, restarts } = evidence.values;
+        const read = { changes: await changes, directories, unreadNodes: restarts?.unreadNodes };
+        return { ...examination, ...warnings, unchecked: findUnchecked(observation, read) };
       }
       // With more samples, a reading at the start shows for how long a change has waited.
       if (number === 1 && samples > SAMPLES.usual && depth === "full") {

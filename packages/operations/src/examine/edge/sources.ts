@@ -24,13 +24,13 @@ import { type OwnWork, readOwnWork } from "../../execute/lock/edge/leftovers.ts"
 import { lastDrill } from "../../memory/drill-record.ts";
 import { findClusterDoubts } from "../../memory/edge/identity.ts";
 import type { SiteMemory, Tracked } from "../../memory/edge/site-memory.ts";
-import { readBackups } from "./backups.ts";
+import { readBackupDisk, readBackups } from "./backups.ts";
 import { withDatapaths } from "./datapaths.ts";
 import { askDirectories } from "./directories.ts";
 import type { ExamineOptions } from "./examination.ts";
 import { type RowLookUps, withNamedRows } from "./named-rows.ts";
 import { recentObstacles } from "./obstacles.ts";
-import { askRestartObstacles } from "./restarts.ts";
+import { askRestartObstacles, type Restarts } from "./restarts.ts";
 import { within } from "./source.ts";
 
 type Judged = Pick<NoticeFacts, "observation" | "verdict">;
@@ -45,7 +45,8 @@ export type SourceValues = Pick<NoticeFacts, "chassis" | "backups" | "limits" | 
   readonly tables?: NoticeFacts["tableSizes"];
   readonly rewrites?: NoticeFacts["rewritten"];
   readonly directories?: NoticeFacts["directories"];
-  readonly restarts?: NoticeFacts["restartObstacles"];
+  readonly restarts?: Restarts | undefined;
+  readonly space?: NoticeFacts["backupDisk"];
 };
 
 /** What the sources of one site share, also between examinations. */
@@ -133,6 +134,15 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
       ({ reach }) =>
       (judged) =>
         readBackups(reach.site, judged.observation, reach.signal),
+  },
+  space: {
+    everyMs: 60_000,
+    isAdvisory: true,
+    applies: ({ site }) => site.backups !== undefined,
+    ask:
+      ({ reach }) =>
+      () =>
+        readBackupDisk(reach.site, reach.signal),
   },
   identity: {
     everyMs: 60_000,

@@ -25,9 +25,8 @@ export async function listPods(site: Site, here: Host, of: Which): Promise<Pod[]
   return parsePods(stdout) ?? `cannot parse the kubectl output for the pods ${textOf(of)}`;
 }
 
-/** Returns why pods are not ready, in sentences. Empty if there are such pods and all are ready. */
-export async function unreadyPods(site: Site, here: Host, of: Which): Promise<string[]> {
-  const pods = await listPods(site, here, of);
+/** Returns why the pods that {@link listPods} has returned are not ready, in sentences. Empty if there are some, and all are ready. */
+export function whyNotReady(pods: readonly Pod[] | string, of: Which): string[] {
   if (typeof pods === "string") return [pods];
   if (pods.length === 0) return [`there is no pod ${textOf(of)}`];
   return pods

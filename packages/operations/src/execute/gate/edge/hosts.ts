@@ -25,7 +25,7 @@ import type { Places } from "../../../survey/edge/places.ts";
 import { readStarts } from "../../lock/edge/starts.ts";
 import type { GateReason } from "../gate.ts";
 import { type PodDanger, whyNotDeleted } from "../pod-deletion.ts";
-import { unreadyPods } from "../../../survey/edge/pods.ts";
+import { listPods, whyNotReady } from "../../../survey/edge/pods.ts";
 import { storesDatabase } from "../../../survey/relays.ts";
 
 /** What an observation must contain for all checks of the gate. */
@@ -46,9 +46,14 @@ export async function reasonsAtHosts(
     return (await podDangers(site)).map((danger) => ({ ...danger, database: "" }));
   const going = site.members.filter(({ name }) => member === undefined || name === member);
   const found = [
-    podsOfLastNode(site, places, observation, member),
+    askUnreadyNodes(
+      places,
+      member,
+    )(observation).then((nodes) =>
+      nodes.flatMap(({ texts }) => texts.map((text): GateReason => ({ code: "PODS_NOT_READY", database: "", text }))),
+    ),
     ...DATABASE_KEYS.map((key) => conversionAtStart(places, observation, key, member)),
-    ...going.map((each) => unlisted(each, places)),
+    ...going.map((each) => unlistedServers(each, places)),
   ];
   return (await Promise.all(found)).flat();
 }
@@ -93,29 +98,37 @@ async function conversionAtStart(
   return [{ code: "EARLY_CONVERSION", database, text: withRemedy(early), accept: EARLY_CONVERSION }];
 }
 
-async function podsOfLastNode(
-  site: Site,
-  places: Places,
-  observation: Observation,
-  member: string | undefined,
-): Promise<GateReason[]> {
+/** `texts` say why the pods on a member's node are not ready. `isUnread`: they could not be listed. */
+export type UnreadyNode = { readonly name: string; readonly texts: readonly string[]; readonly isUnread: boolean };
+
+/**
+ * Begins to list the pods on the members' nodes. The returned function selects the node that restarted last, if it has not
+ * recovered yet. It ignores the node of `going`, because a second restart of the same node may be what its pods need.
+ */
+export function askUnreadyNodes(places: Places, going?: string): (observation: Observation) => Promise<UnreadyNode[]> {
+  const { site } = places;
   // The pods of a StatefulSet with volumes belong to no node.
-  if (site.profile.pods === undefined || site.profile.pods.statefulSets !== undefined) return [];
-  const [last] = (await readStarts(places, observation)).sort((a, b) => a.ageMs - b.ageMs);
-  // A second restart of the same node may be what its pods need. If no start is known, any other node may be the last one.
-  const nodes = site.members.filter(
-    ({ name }) => name !== member && (last === undefined || (name === last.member && last.ageMs < RECENT_MS)),
-  );
-  const texts = await Promise.all(
-    nodes.map(({ name, tools }) =>
-      unreadyPods(site, places.host(HERE), { node: (tools.kind === "pod" && tools.node) || name }),
-    ),
-  );
-  return texts.flat().map((text) => ({ code: "PODS_NOT_READY", database: "", text }));
+  if (site.profile.pods === undefined || site.profile.pods.statefulSets !== undefined) return async () => [];
+  const readNode = async ({ name, tools }: SiteMember): Promise<UnreadyNode> => {
+    const which = { node: (tools.kind === "pod" && tools.node) || name };
+    const pods = await listPods(site, places.host(HERE), which);
+    return { name, texts: whyNotReady(pods, which), isUnread: typeof pods === "string" };
+  };
+  const asked = Promise.all(site.members.filter(({ name }) => name !== going).map(readNode));
+  return async (observation) => {
+    const unready = (await asked).filter(({ texts }) => texts.length > 0);
+    if (unready.length === 0) return [];
+    const [last] = (await readStarts(places, observation)).sort((a, b) => a.ageMs - b.ageMs);
+    // If no start is known, any node may be the last one.
+    return unready.filter(({ name }) => last === undefined || (name === last.member && last.ageMs < RECENT_MS));
+  };
 }
 
 /** A server that the site leaves out goes down with its host too, and nothing shows whether its cluster can spare it. */
-async function unlisted({ name, serves, databases }: SiteMember, { tools }: Places): Promise<GateReason[]> {
+export async function unlistedServers(
+  { name, serves, databases }: SiteMember,
+  { tools }: Places,
+): Promise<GateReason[]> {
   const [listed] = serves;
   const other = DATABASE_KEYS.find((key) => !serves.includes(key));
   if (listed === undefined || other === undefined) return [];

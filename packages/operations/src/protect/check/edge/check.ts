@@ -20,7 +20,7 @@ export type CheckProtectionOptions = UnprotectedOptions & {
   /** A recent observation of the site, on hosts with the extra `disk`. Default: a new one. */
   readonly observation?: Observation | undefined;
   /**
-   * Only looks for faults, as `ovnha doctor` does: it skips the exporter's scrape, the check for storage in RAM, and the keeper's
+   * Only looks for faults, as the keeper does: it skips the exporter's scrape, the check for storage in RAM, and the keeper's
    * permissions and past actions. The state is then `unprotected` or `unknown`.
    */
   readonly quick?: boolean | undefined;
@@ -31,7 +31,16 @@ export type CheckProtectionOptions = UnprotectedOptions & {
  * It changes nothing. What it cannot read is reported in the result, and never counts as working.
  * @throws ClusterError `INVALID_CONFIG`, or `ABORTED` by the signal.
  */
-export async function checkProtection(site: Site, options: CheckProtectionOptions = {}): Promise<ProtectionCheck> {
+export function checkProtection(site: Site, options: CheckProtectionOptions = {}): Promise<ProtectionCheck> {
+  return check(site, options, options.quick !== true);
+}
+
+/** Like {@link checkProtection}, beside a full examination. That compares the clusters with the backups, so this does not. */
+export function checkServices(site: Site, options: CheckProtectionOptions): Promise<ProtectionCheck> {
+  return check(site, options, false);
+}
+
+async function check(site: Site, options: CheckProtectionOptions, comparesClusters: boolean): Promise<ProtectionCheck> {
   const { memory = new SiteMemory(site), quick: isQuick = false, ssh, signal } = options;
   const databases = databasesOf(site).map(databaseName);
   const [setup, observation] = await Promise.all([
@@ -46,7 +55,7 @@ export async function checkProtection(site: Site, options: CheckProtectionOption
     setup.chart === undefined ? findOnHosts(search, setup, ssh) : findOnKubernetes(search, setup.chart),
     isQuick ? new Error("a quick check does not read its past actions") : readActions(site),
     listUnprotected(site, setup, memory, signal),
-    isQuick ? [] : findClusterDoubts(site, observation, comparison).catch(() => []),
+    comparesClusters ? findClusterDoubts(site, observation, comparison).catch(() => []) : [],
   ]);
   if (signal?.aborted === true) throw new ClusterError("ABORTED", "the check was interrupted");
   const clusters = runningClusters(databases, observation);
