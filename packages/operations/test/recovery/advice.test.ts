@@ -39,6 +39,7 @@ it.each<[string, ...Parameters<typeof expectWayOut>]>([
   ["a member that cannot leave becomes the leader", ["cut", "full", "leaving"], "3.7.1", 0],
   ["two members leave beside a second cluster", ["leaving", "leaving", "bootstrap"], "3.1.0", 0],
   ["only a leaving member reaches both others", ["leaving", "cut", "none"], "3.3.0", 2478],
+  ["only a joining member reaches both others", ["old", "leaving", "cut"], "3.7.1", 121341],
   ["a leaving member still names the former leader", ["leaving", "none", "isolated"], "3.3.0", 2542],
   ["a joining member has as long a log as the last voter", ["rejoined", "leaving", "none"], "3.5.1", 1946],
   ["a majority was rolled back, and the last host returns", ["old", "old", "unreachable"], "3.1.0", 0],

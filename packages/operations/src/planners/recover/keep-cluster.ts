@@ -170,15 +170,16 @@ function hasBrokenLink(situation: Situation, server: Server): boolean {
 
 /**
  * Returns whether one of the running voters may have links to a majority of the listed servers. The quorum's state does not tell,
- * because it can count a server whose removal is already in the newest log.
+ * because it also counts on servers that cannot lead: a joining one, or one whose removal is already in the newest log.
  */
 function mayMeet(situation: Situation, running: readonly Server[]): boolean {
   const { listed } = situation;
   const isSilentTo = (server: Server, { name }: Server): boolean =>
     listed.some((line) => isListedAs(server, line) && voterOf(situation, line)?.silentTo.includes(name));
+  const ghosts = listed.filter((line) => voterOf(situation, line)?.isGhost);
   return running.some((candidate) => {
     const apart = running.filter((other) => isSilentTo(other, candidate) && isSilentTo(candidate, other));
-    return listed.length - apart.length >= majorityOf(listed.length);
+    return !candidate.isJoining && listed.length - ghosts.length - apart.length >= majorityOf(listed.length);
   });
 }
 
