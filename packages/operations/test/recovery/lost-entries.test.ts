@@ -82,6 +82,15 @@ describe("a start of rolled-back members while the last one is unreachable", () 
   });
 });
 
+test("a backup that grows under an unreachable leader is no sign of a rollback", async () => {
+  const backups = backupDirectory();
+  writeStream(backups, { snapshotIndex: 1, index: LOST });
+  const survey = surveyOf((state) => state.set(1, { isUnreachable: true }).with("dead", 3));
+  const planned = plan(await new SiteFiles(placesOf({ ...site, backups }, undefined, undefined)).add(survey));
+  expect(planned.questions.map(({ code }) => code)).not.toContain("NEWER_FILE");
+  expect(acts(planned)).toContain("start.nb.m3");
+});
+
 describe("recover", () => {
   test("names the continuous file with the lost writes, and no plain restore", async () => {
     const { backups, before } = aroundRollback();

@@ -48,8 +48,10 @@ function restoreQuorum(diagnosis: Diagnosis): Outcome {
   );
   if (losesCommits) return refuse(diagnosis, questions);
 
-  // A running majority overwrites such entries whether or not anything is started.
-  const unread = isMajorityRunning ? undefined : findUnreadEntries(diagnosis, winner);
+  // A running majority overwrites such entries whether or not anything is started. A leader that only its followers can reach
+  // keeps committing, so a backup may be ahead of what they have reported.
+  const hasHiddenLeader = running.length > 0 && ["yes", "presumed"].includes(judged.verdict.quorum.state);
+  const unread = isMajorityRunning || hasHiddenLeader ? undefined : findUnreadEntries(diagnosis, winner);
   if (unread !== undefined && !unread.isAccepted) return refuse(diagnosis, [...questions, unread.question]);
 
   const starts = startsInOrder(repairs);
