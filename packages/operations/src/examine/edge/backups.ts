@@ -89,12 +89,14 @@ function sizeOf({ manifest, endMs }: ManifestEntry): NonNullable<BackupSample["l
   return { atMs: endMs, bytes: manifest.file.bytes, rows: totalRows(manifest), durableRows };
 }
 
-/** Returns what the backup directory's file system offers to the next backup, or undefined if this machine has no such directory. */
+/** Returns what the backup directory's file system offers to the next backup, or undefined if this machine cannot tell. */
 export async function readBackupDisk({ backups }: Site, signal: AbortSignal): Promise<NoticeFacts["backupDisk"]> {
   if (backups === undefined) return undefined;
   try {
     await checkMount(backups, signal);
     const space = await statfs(backups);
+    // A FUSE file system need not report its size, and then seems to be full.
+    if (space.blocks === 0) return undefined;
     // A lack of permission says nothing about the user who takes the backups, which is usually root.
     const isReadOnly = await access(backups, constants.W_OK).then(
       () => false,

@@ -18,7 +18,7 @@ export function askRestartObstacles({ site, signal }: Reach): (judged: Judged) =
   const selectNodes = askUnreadyNodes(places);
   // The workload decides which servers a StatefulSet's pod has, and the question would cost a process for each pod.
   const hosts = site.profile.pods?.statefulSets === undefined ? site.members : [];
-  const ofHosts = Promise.all(hosts.map((member) => unlistedServers(member, places).catch(() => [])));
+  const ofHosts = Promise.all(hosts.map((member) => unlistedServers(member, hosts, places).catch(() => [])));
   return async (judged) => {
     // During a fault, pods that are not ready are a mere consequence.
     const nodes = judged.verdict.health === "ok" ? await selectNodes(judged.observation) : [];

@@ -1,4 +1,5 @@
 /** What the gate needs to know beyond the databases of the site: other servers on the hosts, and pods. */
+import { isDeepStrictEqual } from "node:util";
 import type { ObserveOptions } from "@ovnha/cluster";
 import type { Observation } from "@ovnha/cluster/core";
 import {
@@ -45,15 +46,13 @@ export async function reasonsAtHosts(
   if (site.profile.pods?.onlyRestarts === true)
     return (await podDangers(site)).map((danger) => ({ ...danger, database: "" }));
   const going = site.members.filter(({ name }) => member === undefined || name === member);
+  const selectNodes = askUnreadyNodes(places, member);
   const found = [
-    askUnreadyNodes(
-      places,
-      member,
-    )(observation).then((nodes) =>
+    selectNodes(observation).then((nodes) =>
       nodes.flatMap(({ texts }) => texts.map((text): GateReason => ({ code: "PODS_NOT_READY", database: "", text }))),
     ),
     ...DATABASE_KEYS.map((key) => conversionAtStart(places, observation, key, member)),
-    ...going.map((each) => unlistedServers(each, places)),
+    ...going.map((each) => unlistedServers(each, going, places)),
   ];
   return (await Promise.all(found)).flat();
 }
@@ -124,9 +123,13 @@ export function askUnreadyNodes(places: Places, going?: string): (observation: O
   };
 }
 
-/** A server that the site leaves out goes down with its host too, and nothing shows whether its cluster can spare it. */
+/**
+ * A server that the site leaves out goes down with its host too, and nothing shows whether its cluster can spare it. It may also
+ * belong to another of the `checked` members, as when a relay runs on a member's host.
+ */
 export async function unlistedServers(
-  { name, serves, databases }: SiteMember,
+  { name, serves, databases, tools: place }: SiteMember,
+  checked: readonly SiteMember[],
   { tools }: Places,
 ): Promise<GateReason[]> {
   const [listed] = serves;
@@ -134,6 +137,8 @@ export async function unlistedServers(
   if (listed === undefined || other === undefined) return [];
   const { controlSocket, toolPrefix } = databases[other];
   const socket = `${folderOf(databases[listed].controlSocket)}/${baseName(controlSocket)}`;
+  const owners = checked.filter((each) => each.serves.includes(other) && isDeepStrictEqual(each.tools, place));
+  if (owners.some((each) => each.databases[other].controlSocket === socket)) return [];
   const result = await tools(name)
     .run([...toolPrefix, "test", "-S", socket])
     .catch(() => undefined);
