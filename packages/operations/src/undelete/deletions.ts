@@ -3,6 +3,7 @@ import type { AnyRow } from "@ovnha/client/core";
 import type { DatabaseContent } from "@ovnha/dbfile";
 import type { RowSides, TransactionFacts } from "@ovnha/dbfile/internal";
 import { PlanError } from "../plan/error.ts";
+import { OWN_ADDRESS_SETS } from "../plan/own-rows.ts";
 import {
   isChild,
   type LostRows,
@@ -24,9 +25,6 @@ type Removal = { readonly reference: Reference; readonly by: FiledTransaction; r
 const ITEMS_MAX = 1_000_000;
 /** The continuous backup dates a transaction when it arrives, so a time from a member's log is slightly earlier. In ms. */
 export const ARRIVAL_MS = 500;
-
-/** The names of the address sets that ovnha creates for itself start with this. They are never restored. */
-export const OWN_ROW_PREFIX = "ovnha_";
 
 /** Each member dates the transactions of its own clients, so dates are compared only if there are no common indexes. */
 export function isBefore(a: FiledTransaction, b: FiledTransaction): boolean {
@@ -79,7 +77,7 @@ export class Deletions {
       else this.#unselected.removals.set(idOf(reference), removal);
     }
     if (after !== undefined) return;
-    if (table.name === "Address_Set" && String(before["name"]).startsWith(OWN_ROW_PREFIX)) return;
+    if (table.name === "Address_Set" && Object.values<unknown>(OWN_ADDRESS_SETS).includes(before["name"])) return;
     const rows = isSelected ? this.rows : this.#unselected.rows;
     rows.delete(before._uuid);
     rows.set(before._uuid, { table: table.name, row: before, by });

@@ -27,12 +27,17 @@ export type UndeleteBlocker = {
 /** The server scans a table for each name. Further names are checked only while planning, or by an index of the schema. */
 const GUARDED_NAMES_MAX = 200;
 
-export const byUuid = (uuid: string): Json => [["_uuid", "==", ["uuid", uuid]]];
+export const byUuid = (uuid: string): Json[] => [["_uuid", "==", ["uuid", uuid]]];
 
-/** Returns an operation that fails unless a row exists with these values. */
-export function rowGuard(table: string, uuid: string, columns: JsonObject): JsonObject {
+/** Returns an operation that fails unless a row exists with these values, and meets these `conditions`. */
+export function rowGuard(
+  table: string,
+  uuid: string,
+  columns: JsonObject,
+  conditions: readonly Json[] = [],
+): JsonObject {
   const row = { _uuid: ["uuid", uuid], ...columns };
-  return wait(table, byUuid(uuid), Object.keys(row), [row]);
+  return wait(table, [...byUuid(uuid), ...conditions], Object.keys(row), [row]);
 }
 
 /** `protects` are the UUIDs of the returning rows that depend on the condition. */

@@ -82,6 +82,18 @@ export function requireDropRules(lost: LostRows, live: LiveRows, draft: Draft): 
   return [...incoming.filter((one) => !moved.has(one)), ...moved.values()];
 }
 
+/** Returns the drop rules that come back, by the UUID of their port group or switch. `restored` are the references that come back. */
+export function returningDropRules({ returning }: Draft, restored: readonly Reference[]): Map<string, string[]> {
+  const byHolder = new Map<string, string[]>();
+  const note = ({ row }: TableRow, uuid: string): void => {
+    const rule = returning.get(uuid);
+    if (rule?.table === "ACL" && isDropRule(rule.row)) byHolder.getOrInsert(row._uuid, []).push(uuid);
+  };
+  for (const holder of returning.values()) for (const uuid of rulesIn(holder.row)) note(holder, uuid);
+  for (const { from, uuid } of restored) note(from, uuid);
+  return byHolder;
+}
+
 function refuse(draft: Draft, exposed: TableRow, holder: TableRow, isReplaced: boolean): void {
   const whose = exposed.row._uuid === holder.row._uuid ? "its drop rules" : `the drop rules of ${labelOf(holder)}`;
   const remedy = isReplaced ? "first restore or recreate those rules" : `first run ${undeleteCommand(holder)}`;

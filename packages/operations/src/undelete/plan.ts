@@ -5,7 +5,7 @@ import { hasUnrequestedTag, vlanTagWarnings } from "../survey/vlan-tags.ts";
 import { findBrokenNames, nameColumns } from "./broken-names.ts";
 import { conflictColumns, findConflicts } from "./conflicts.ts";
 import { Draft, isLimited, type UndeleteBlocker, type UndeleteRisk } from "./draft.ts";
-import { dropRuleColumns, requireDropRules } from "./drop-rules.ts";
+import { dropRuleColumns, requireDropRules, returningDropRules } from "./drop-rules.ts";
 import {
   descriptionOf,
   labelOf,
@@ -122,7 +122,8 @@ export function draftChanges(
     else draft.warnings.add(kind, { text: withRemedy({ text, remedy }) });
   }
   const named = (one: TableRow): NamedRow => namedRow(lost, one);
-  const transactions = transactionsOf(schedule, draft, inserts, [...postponed.flat(), ...restored]);
+  const dropRules = returningDropRules(draft, restored);
+  const transactions = transactionsOf(schedule, draft, inserts, [...postponed.flat(), ...restored], dropRules);
   const isLarge = !lost.isBulk && returning.length > LARGE_ROWS;
   const changes = {
     rows: returning.map(named),

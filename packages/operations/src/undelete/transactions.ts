@@ -22,14 +22,14 @@ const ROWS_PER_PORT = 2;
 const ELEMENTS_PER_ROW = 20;
 
 const RULES: readonly string[] = ["ACL", "Logical_Router_Policy"];
-const STAGE = { containers: 0, rules: 1, traffic: 2, dependents: 3 };
+const STAGE = { containers: 0, rules: 1, traffic: 2, ports: 3, dependents: 4 };
 
 /** The number of the transaction that inserts each returning row, by UUID. */
 export type Schedule = ReadonlyMap<string, number>;
 
 /**
- * Ports, NAT rules, routes and load balancers return after all rules that filter their traffic. Rules return in the order in which
- * OVN evaluates them, so that each packet gets either its present verdict or its final one.
+ * NAT rules, routes and load balancers return after all rules that filter their traffic, and ports after those. Rules return in the
+ * order in which OVN evaluates them, so that in each direction a packet gets either its present verdict or its final one.
  */
 export function scheduleRows({ content, incoming, isBulk }: LostRows, { returning, units }: Draft): Schedule {
   if (!isBulk) return new Map(returning.keys().map((uuid) => [uuid, 0]));
@@ -49,6 +49,7 @@ export function scheduleRows({ content, incoming, isBulk }: LostRows, { returnin
     if (referencesOf(content, unit).some(({ column, uuid }) => column.type.min > 0 && returning.has(uuid)))
       return STAGE.dependents;
     if (RULES.includes(unit.table)) return STAGE.rules;
+    if (PORTS.includes(unit.table)) return STAGE.ports;
     return content.tables.get(unit.table)?.schema.isRoot && unit.table !== "Load_Balancer"
       ? STAGE.containers
       : STAGE.traffic;
@@ -84,6 +85,7 @@ export function transactionsOf(
   { guards }: Draft,
   inserts: readonly JsonObject[],
   references: readonly Reference[],
+  dropRules: ReadonlyMap<string, readonly string[]>,
 ): JsonObject[][] {
   const numberOf = (uuid: unknown): number => schedule.get(String(uuid)) ?? 0;
   const firstOf = (uuids: readonly string[]): number => uuids.map(numberOf).reduce((a, b) => Math.min(a, b));
@@ -93,16 +95,25 @@ export function transactionsOf(
     .sort(([a], [b]) => a - b)
     .map(([number, own]) => {
       const added = referencesIn.get(number) ?? [];
-      // A port must not return if its port group was deleted again after an earlier transaction.
+      // A port must not return if its port group or its drop rules were deleted again after an earlier transaction.
       const earlier = added.filter(({ from }) => numberOf(from.row._uuid) < number);
       const holders = new Map(earlier.map(({ from }) => [from.row._uuid, from.table]));
       return [
         ...(guardsIn.get(number) ?? []).map(({ operation }) => operation),
-        ...holders.entries().map(([uuid, table]) => rowGuard(table, uuid, {})),
+        ...holders.entries().map(([uuid, table]) => {
+          const rules = (dropRules.get(uuid) ?? []).filter((rule) => numberOf(rule) < number);
+          return holderGuard(table, uuid, rules);
+        }),
         ...own,
         ...mutationsOf(added),
       ];
     });
+}
+
+/** Returns an operation that fails unless a row exists, and still has these ACLs. */
+function holderGuard(table: string, uuid: string, rules: readonly string[]): JsonObject {
+  const hasRules = ["acls", "includes", ["set", rules.map((rule) => ["uuid", rule])]];
+  return rowGuard(table, uuid, {}, rules.length === 0 ? [] : [hasRules]);
 }
 
 /** A port group may get thousands of ports back, and the server copies the whole set for each mutation. */

@@ -6,7 +6,7 @@ import { plural } from "@ovnha/client/util/plural";
 import { errorTagIn, refusalIn } from "../../execute/probe/edge/write.ts";
 import { PlanError } from "../../plan/error.ts";
 import { byUuid } from "../draft.ts";
-import { mark, type NorthdPace, UNMARK } from "./northd-pace.ts";
+import { type NorthdPace, UNMARK } from "./northd-pace.ts";
 import type { UndeletePlan } from "./request.ts";
 
 /** One switch may come back with thousands of ports. In ms. */
@@ -38,14 +38,18 @@ export async function commitPlan(
   const comment = { op: "comment", comment: `ovnha undelete ${subject}` };
   let [start, restored, lastMs] = [0, 0, 0];
   const stopped = (reason: string | undefined, cause?: unknown): PlanError =>
-    new PlanError("INCONSISTENT", `stopped after ${restored} of ${plan.rows.length} rows${reason ? `: ${reason}` : ""}`, {
-      remedy: "to restore the rest, run the command again for the same period",
-      cause,
-    });
+    new PlanError(
+      "INCONSISTENT",
+      `stopped after ${restored} of ${plan.rows.length} rows${reason ? `: ${reason}` : ""}`,
+      {
+        remedy: "to restore the rest, run the command again for the same period",
+        cause,
+      },
+    );
   for (const [number, size] of plan.transactions.entries()) {
     const operations = plan.operations.slice(start, start + size);
-    // The last transaction also removes a marker that an interrupted restore has left.
-    const marker = number < plan.transactions.length - 1 ? mark() : [UNMARK];
+    // The last transaction also removes a marker that a killed restore has left.
+    const marker = number < plan.transactions.length - 1 ? (pace?.mark() ?? []) : [UNMARK];
     let failure: Failure | undefined;
     try {
       // The other clients get at least half of the servers' time.

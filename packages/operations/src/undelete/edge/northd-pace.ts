@@ -6,12 +6,11 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Database, OvsdbError } from "@ovnha/client";
 import type { JsonObject } from "@ovnha/client/core";
-import { OWN_ROW_PREFIX } from "../deletions.ts";
+import { OWN_ADDRESS_SETS } from "../../plan/own-rows.ts";
 
 /** ovn-northd copies this address set to Southbound. Raising `nb_cfg` instead would make every chassis write. */
-const MARKER = { table: "Address_Set", name: `${OWN_ROW_PREFIX}undelete` };
+const MARKER = { table: "Address_Set", name: OWN_ADDRESS_SETS.undelete };
 const BY_NAME = { table: MARKER.table, where: [["name", "==", MARKER.name]] };
-const NO_MARKER = "[]";
 
 const POLL_MS = 200;
 const READ_MS = 5_000;
@@ -21,15 +20,11 @@ const PATIENCE_MS = { first: 30_000, later: 180_000 };
 /** The operation that removes the marker. */
 export const UNMARK: JsonObject = { op: "delete", ...BY_NAME };
 
-/** Returns the operations that give the marker a new value. */
-export function mark(): JsonObject[] {
-  const row = { name: MARKER.name, addresses: `0.${randomBytes(3).join(".")}` };
-  return [UNMARK, { op: "insert", table: MARKER.table, row }];
-}
-
 export class NorthdPace {
   readonly #north: Database;
   readonly #south: Database;
+  /** The values that this restore has given the marker. */
+  readonly #addresses: string[] = [];
   #state: "first" | "working" | "stopped" = "first";
 
   constructor(north: Database, south: Database) {
@@ -37,15 +32,27 @@ export class NorthdPace {
     this.#south = south;
   }
 
+  /** Returns the operations that give the marker a new value. */
+  mark(): JsonObject[] {
+    const address = `0.${randomBytes(3).join(".")}`;
+    this.#addresses.push(address);
+    return [UNMARK, { op: "insert", table: MARKER.table, row: { name: MARKER.name, addresses: address } }];
+  }
+
   /** Waits until Southbound has the last marked transaction, unless ovn-northd is not running. @throws if it has stopped working */
   async catchUp(signal: AbortSignal | undefined): Promise<void> {
-    // An ovn-northd that was only slow shows an older marker.
-    if (this.#state === "stopped" && ((await markerIn(this.#south)) ?? NO_MARKER) === NO_MARKER) return;
+    if (this.#state === "stopped" && !(await this.#hasResumed())) return;
     const isFirst = this.#state === "first";
     const hasArrived = await this.#arrivesWithin(isFirst ? PATIENCE_MS.first : PATIENCE_MS.later, signal);
     if (!hasArrived && !isFirst)
       throw new Error("the restored rows no longer reach Southbound, so first run `ovnha doctor`");
     this.#state = hasArrived ? "working" : "stopped";
+  }
+
+  /** A marker that an earlier restore has left in Southbound is no sign that ovn-northd is running. */
+  async #hasResumed(): Promise<boolean> {
+    const arrived = await markerIn(this.#south);
+    return this.#addresses.some((address) => arrived?.includes(JSON.stringify(address)));
   }
 
   async #arrivesWithin(limitMs: number, signal: AbortSignal | undefined): Promise<boolean> {

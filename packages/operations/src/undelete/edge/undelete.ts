@@ -13,12 +13,13 @@ import { situationsOf } from "../../survey/situation.ts";
 import { checkOrigin } from "../origin.ts";
 import { commitPlan, type UndeleteOptions } from "./commit.ts";
 import { connect, DATABASE, type LiveDatabase, readLive } from "./live.ts";
-import { NorthdPace } from "./northd-pace.ts";
+import { NorthdPace, UNMARK } from "./northd-pace.ts";
 import { planDeletions } from "./plan-deletions.ts";
 import { planRow } from "./plan-row.ts";
 import { checkRequest, isForRow, type UndeletePlan, type UndeleteRequest } from "./request.ts";
 
 const GLOBAL = "NB_Global";
+const CLEANUP_MS = 5_000;
 
 /**
  * Returns the plan that brings back one row, or all rows that a transaction or a period has deleted. It changes nothing.
@@ -86,5 +87,18 @@ export async function undelete(site: Site, plan: UndeletePlan, options: Undelete
   await using south = isPaced
     ? await connect(site, undefined, signal, DATABASE_NAMES.sb).catch(() => undefined)
     : undefined;
-  await commitPlan(db, plan, south && new NorthdPace(db, south), options);
+  try {
+    await commitPlan(db, plan, south && new NorthdPace(db, south), options);
+  } catch (error) {
+    const isUnwritten = error instanceof PlanError && error.code === "REFUSED";
+    // If the cleanup fails too, the next restore removes the marker.
+    if (south !== undefined && !isUnwritten) await removeMarker(site, plan).catch(() => undefined);
+    throw error;
+  }
+}
+
+/** Opens a new connection, because the caller's signal may have closed that of the restore. */
+async function removeMarker(site: Site, { clusterId }: UndeletePlan): Promise<void> {
+  await using db = await connect(site, clusterId, AbortSignal.timeout(CLEANUP_MS));
+  await db.transactRaw([UNMARK, { op: "comment", comment: "ovnha undelete cleanup" }]);
 }

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Json } from "@ovnha/client";
 import { plural } from "@ovnha/client/util/plural";
+import { OWN_ADDRESS_SETS } from "../../../plan/own-rows.ts";
 import { globalRowIn } from "../../../survey/edge/northd.ts";
 import { lookTogether } from "../../edge/checks.ts";
 import type { Context } from "../../edge/context.ts";
@@ -54,7 +55,7 @@ export async function proveWrite(servers: readonly ServerRef[], context: Context
 
 /** A new database has no row for the test write until ovn-northd has run. Both schemas have this table. */
 async function writeAndDelete(server: ServerRef, context: Context): Promise<void> {
-  const [table, name] = ["Address_Set", "ovnha_proof"];
+  const [table, name] = ["Address_Set", OWN_ADDRESS_SETS.proof];
   // ovn-northd may delete the row first, and an interrupted proof may have left it.
   const remove = (): Promise<Json> =>
     callOf(server, context)("transact", [server.databaseName, { op: "delete", table, where: [["name", "==", name]] }]);
