@@ -44,7 +44,7 @@ async function runJob(job: Job, { cwd, reports, limitSeconds, signal, onResult }
   const startMs = performance.now();
   const report = join(reports, job.name);
   const vitestOptions = [
-    "--experimental.fsModuleCache",
+    "--fsModuleCache",
     "--reporter=verbose",
     "--reporter=json",
     `--outputFile.json=${report}.json`,
