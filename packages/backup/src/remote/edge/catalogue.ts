@@ -10,7 +10,14 @@ import { LIST_LIMITS, LIST_SCRIPT, parseListing } from "../listing.ts";
  * Argument: the directory. Prints a line with the name and text of each upload record, a NUL, the backups, and the time. The time
  * is read last, because a slow listing would otherwise hide a lag.
  */
-export const CATALOGUE_SCRIPT: string = `ls "$1" >/dev/null && cd "$1" || exit
+export const CATALOGUE_SCRIPT: string = `error=$(LC_ALL=C ls "$1/." 2>&1 >/dev/null) || {
+  case $error in
+  *'No such file or directory') error="$1 does not exist" ;;
+  *'Not a directory') error="$1 is not a directory" ;;
+  esac
+  printf '%s\\n' "$error" >&2; exit 1
+}
+cd "$1" || exit
 for file in ${LEDGER_DIRECTORY}/*; do
   text=
   [ ! -s "$file" ] || text=$(cat "$file") || exit

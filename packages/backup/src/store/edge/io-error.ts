@@ -1,5 +1,7 @@
 /** Errors of the file system, with a remedy. */
+import { basename, dirname } from "node:path";
 import { BackupError } from "../../error.ts";
+import { isPartialName } from "../names.ts";
 
 const REMEDIES: { readonly [code: string]: string } = {
   ENOSPC: "free space there, or use another directory",
@@ -10,6 +12,12 @@ const REMEDIES: { readonly [code: string]: string } = {
   ENOENT: "check the path",
   ENOTDIR: "use the path of a directory",
   EIO: "the disk may be failing: check the kernel log, and use another disk",
+};
+
+const WRITE_FAULTS: { readonly [code: string]: string } = {
+  ENOSPC: "no space left on device",
+  EDQUOT: "disk quota exceeded",
+  EROFS: "read-only file system",
 };
 
 /** Returns a `BackupError` for an error of the system, and any other error as it is. `missing`: the remedy if the path does not exist. */
@@ -24,5 +32,10 @@ export function ioError(cause: unknown, path: string, missing?: string): unknown
     });
   if (code === "ENOENT")
     return new BackupError("NOT_FOUND", `${path} does not exist`, { path, cause, remedy: missing ?? REMEDIES[code] });
-  return new BackupError("IO", `${path}: ${cause.message}`, { path, cause, remedy: REMEDIES[code] });
+  const details = { path, cause, remedy: REMEDIES[code] };
+  // The hidden name of an unfinished file means nothing to the reader, and the file is gone by then.
+  const isPartial = isPartialName(basename(path));
+  const fault = WRITE_FAULTS[code] ?? (isPartial && code === "EACCES" ? "permission denied" : undefined);
+  if (fault === undefined) return new BackupError("IO", `${path}: ${cause.message}`, details);
+  return new BackupError("IO", `cannot write to ${isPartial ? dirname(path) : path}: ${fault} (${code})`, details);
 }
