@@ -133,7 +133,13 @@ export {
 export { ADMISSION_MS } from "./reach/kubernetes/disk-guard.ts";
 export { withdrawOnKubernetes } from "./reach/kubernetes/edge/withdraw-admission.ts";
 export { findMassDeletions } from "./observe/recent/edge/find-deletions.ts";
-export { readMemberLog, scanBytes, servingMembers, TAIL_BYTES } from "./observe/recent/edge/read-log.ts";
+export {
+  type MemberLog,
+  readMemberLog,
+  scanBytes,
+  servingMembers,
+  TAIL_BYTES,
+} from "./observe/recent/edge/read-log.ts";
 export { DeletionSearch } from "./observe/recent/mass-deletions.ts";
 export { joinLogs } from "./observe/recent/scan.ts";
 export { commentText, isByClient, programOf } from "./observe/recent/transactions.ts";

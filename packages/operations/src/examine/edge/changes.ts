@@ -1,6 +1,6 @@
 /** Summarizes what has changed recently, from the members' logs and the continuous backup. */
 import { open } from "node:fs/promises";
-import { type ContinuousEntry, listStreams } from "@ovnha/backup/internal";
+import { type ContinuousEntry, listStreams, REBUILT_MARKER } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
 import type { Observation, RecentChanges } from "@ovnha/cluster/core";
 import { DATABASE_OF, type Site } from "@ovnha/cluster/internal/core";
@@ -9,6 +9,7 @@ import {
   findMassDeletions,
   joinLogs,
   type LoggedTransaction,
+  type MemberLog,
   type Reach,
   reachOf,
   readMemberLog,
@@ -105,9 +106,15 @@ async function summarize(reach: Reach, observation: Observation, database: strin
       place,
       sinceMs: transactions[0]?.atMs,
       isCut: own?.isCut === true && reachedMs > sinceMs,
-      isCompacted: place === own?.member && own.isCompacted && reachedMs > sinceMs,
+      isCompacted: place === own?.member && isCompactedSince(own, sinceMs) && reachedMs > sinceMs,
     })),
   };
+}
+
+/** A cluster's first snapshot has replaced no transactions. It has index 1, unless a restore or a recovery wrote it. */
+function isCompactedSince({ snapshot }: MemberLog, sinceMs: number): boolean {
+  if (snapshot === undefined || snapshot.index <= 1 || snapshot.comment?.startsWith(REBUILT_MARKER)) return false;
+  return (snapshot.dateMs ?? sinceMs) >= sinceMs;
 }
 
 /** Reads the running cluster's files, the most recent first. A restore creates a new cluster, and may have undone a deletion. */

@@ -20,8 +20,10 @@ export type MemberLog = {
   readonly transactions: readonly LoggedTransaction[];
   /** The log is longer than {@link TAIL_BYTES}. */
   readonly isCut: boolean;
-  /** The file is a Raft log whose snapshot has replaced earlier transactions. */
-  readonly isCompacted: boolean;
+  /** Only a Raft log has one. */
+  readonly snapshot:
+    | { readonly index: number; readonly dateMs: number | undefined; readonly comment?: string | undefined }
+    | undefined;
 };
 
 /** Returns the transactions in a part of a database file. An incomplete line at either end is ignored. */
@@ -86,8 +88,8 @@ export async function readMemberLog(
       const isWhole =
         offset === logOffset ||
         (inspection.format === "standalone" && countRecords(bytes) >= inspection.transactions - 1);
-      const isCompacted = inspection.format === "clustered" && inspection.snapshot.index > 1;
-      return { member, transactions: await scanBytes(bytes, database), isCut: !isWhole, isCompacted };
+      const snapshot = inspection.format === "clustered" ? inspection.snapshot : undefined;
+      return { member, transactions: await scanBytes(bytes, database), isCut: !isWhole, snapshot };
     } catch (error) {
       // The server may have compacted its file since the observation.
       if (!(error instanceof ClusterError || error instanceof RunnerError)) throw error;
