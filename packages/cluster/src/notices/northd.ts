@@ -57,6 +57,21 @@ const DOCTOR = ["ovnha", "doctor"];
 const statesOf = (members: readonly MemberClients[]): string =>
   members.map(({ member, state }) => `${member}: ${state === "silent" ? "not responding" : state}`).join(", ");
 
+/** Says where the stopped instances were looked for, because one with other options only seems to be stopped. */
+function whereLooked(members: readonly MemberClients[]): string {
+  const folders = members.flatMap(({ state, folder }) => (state === "stopped" && folder) || []);
+  const [first, ...others] = new Set(folders);
+  if (first === undefined) return "";
+  const rest = others.length > 0 ? " and its equivalent on the other members" : "";
+  return `ovnha looked for the PID file ${first}/ovn-northd.pid${rest}, and does not see an instance with another --pidfile.`;
+}
+
+const RECOVER: Sentences = {
+  text: "Run {command}, which starts or resumes ovn-northd when it is safe to do so.",
+  command: ovnha("recover"),
+};
+const FIND_NORTHD = "Find out where ovn-northd is running.";
+
 /** Returns what a rule finds in the log of the first instance that runs and shows it. */
 function inRunning(facts: NoticeFacts, rule: typeof dropsIn): Occurrence | undefined {
   const running = bothWork(facts) ? membersOf(facts).filter(isRunning) : [];
@@ -74,12 +89,15 @@ const elsewhere: NoticeDefinition = {
   title: "ovn-northd is not running on any member, but changes still reach Southbound",
   explanation:
     "ovn-northd is probably running on a host that ovnha does not monitor. Delayed changes are still reported.",
-  ...advised(["Find out where ovn-northd is running.", ELSEWHERE]),
+  ...advised([FIND_NORTHD, ELSEWHERE]),
   command: ["ovn-nbctl", "--timeout=30", "--wait=sb", "sync"],
   excludes: ["northd-down"],
   check: (facts) =>
     canCommit(facts) && worksElsewhere(facts)
-      ? { text: "ovn-northd is not running on any member, but the last change has reached Southbound." }
+      ? {
+          text: "ovn-northd is not running on any member, but the last change has reached Southbound.",
+          ...advised([FIND_NORTHD, whereLooked(membersOf(facts)), ELSEWHERE]),
+        }
       : undefined,
 };
 
@@ -129,10 +147,7 @@ const down: NoticeDefinition = {
   title: "ovn-northd is stopped or paused on every member",
   explanation: "Northbound changes do not reach Southbound, so new ports get no connectivity.",
   // Only a survey of the files shows whether ovn-northd would meet an accidental Northbound, and erase Southbound from it.
-  ...advised([
-    { text: "Run {command}, which starts or resumes ovn-northd when it is safe to do so.", command: ovnha("recover") },
-    ELSEWHERE,
-  ]),
+  ...advised([RECOVER, ELSEWHERE]),
   command: ["ovnha", "recover"],
   isRecoverable: true,
   alerts: { OvnNorthdDown: [] },
@@ -155,7 +170,7 @@ const down: NoticeDefinition = {
           ...advised(["Restart one member, so that its pod starts ovn-northd.", ELSEWHERE]),
           command: ["ovnha", "restart", first.member],
         }
-      : { text };
+      : { text, ...advised([RECOVER, whereLooked(members), ELSEWHERE]) };
   },
 };
 
