@@ -148,6 +148,33 @@ describe.skipIf(realOvs() === "skip")("doctor", { timeout: 120_000 }, () => {
     },
   };
 
+  test("names a backup path that is missing or is a file", async () => {
+    const lab = await startOvn(["nb"]);
+    const backups = join(lab.folder, "taken");
+    writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), backups }));
+    for (const cause of ["does not exist", "is not a directory"]) {
+      expect((await take(lab)).code).not.toBe(0);
+      const out = (await ovnha(lab, ["doctor", "--samples", "1"])).output.replaceAll(/\s+/g, " ");
+      expect(out).toContain(`${backups} ${cause}, so this machine cannot take`);
+      expect(out).not.toMatch(/no faults found|ovnha metrics|can't cd/);
+      writeFileSync(backups, "");
+    }
+  });
+
+  test("does not take the snapshot of a restored cluster for a compaction", async () => {
+    const lab = await startOvn(["nb"]);
+    const backups = join(lab.folder, "taken");
+    mkdirSync(backups);
+    writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), backups }));
+    await forEach(lab, "ls-add", SWITCHES);
+    expect((await take(lab)).code).toBe(0);
+    const path = join(backups, readdirSync(backups).find((name) => name.endsWith(".db")) ?? "");
+    const restored = await ovnha(lab, ["restore", path, "--yes"]);
+    expect(restored.code, restored.output).toBe(0);
+    const { unchecked = [] } = await examine(await readSite(lab.path), { samples: 1 });
+    expect(unchecked.map(({ what }) => what)).not.toContain("history");
+  });
+
   test.each(Object.keys(OF_BACKUP) as (keyof typeof OF_BACKUP)[])(
     "names the cause of a backup that is %s",
     async (kind) => {

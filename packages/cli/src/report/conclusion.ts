@@ -34,9 +34,10 @@ export type Conclusion = NextStep & {
 };
 
 /** Returns a clause about the protection that is not known to work, if there is any. */
-export function protectionClause({ lostProtection = [] }: Report): string | undefined {
-  if (lostProtection.length === 0) return undefined;
-  return `some protection ${lostProtection.some(({ state }) => state === "failing") ? "is not working" : "could not be checked"}`;
+export function protectionClause({ lostProtection = [], notices }: Report): string | undefined {
+  if (lostProtection.some(({ state }) => state === "failing")) return "some protection is not working";
+  if (notices.some(({ code }) => code === "backup-blocked")) return "backups cannot be written on this machine";
+  return lostProtection.length === 0 ? undefined : "some protection could not be checked";
 }
 
 /** Returns the findings that ask for anything, even if only to wait. With one of them, a healthy site is not called faultless. */
@@ -46,6 +47,14 @@ export function doubtsOf({ verdict }: Report): Finding[] {
 
 /** Returns the exit code, and the words for the health. `next` counts only if a database is not well. */
 export function conclude(report: Report, next?: NextStep): Conclusion {
+  const conclusion = concludeHealth(report, next);
+  // A mass deletion does not affect the health. The repair of a broken database must come before the rows are restored.
+  if (conclusion.headline === "What to do" || !report.notices.some(({ code }) => code === "mass-deletion"))
+    return conclusion;
+  return { ...conclusion, text: `${conclusion.text} Many Northbound rows were deleted: see mass-deletion above.` };
+}
+
+function concludeHealth(report: Report, next: NextStep | undefined): Conclusion {
   const { health, verdict, notices, logErrors = [] } = report;
   const end = { code: exitOfHealth(health), commands: [] };
   const findings = verdict.databases.flatMap((database) => database.findings);

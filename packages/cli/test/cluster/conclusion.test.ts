@@ -5,6 +5,7 @@ import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { conclude, printConclusion, type Report } from "../../src/report/conclusion.ts";
+import { printHeadline } from "../../src/report/headline.ts";
 import { printStatus } from "../../src/report/render.ts";
 import { statusPage } from "../../src/page/status-page.ts";
 import { fakeTerminal } from "../support/terminal.ts";
@@ -59,4 +60,23 @@ test("a site with an unconfirmed or unrecognized error is not called faultless",
   expect(headlineOf("")).toBe("Nothing is wrong");
   expect(headlineOf("", [unrecognized])).toBe("The databases work");
   expect(headlineOf("error reading 300 bytes starting at offset 9000: End of file")).toBe("The databases work");
+});
+
+function reportWith(...found: Pick<Report["notices"][number], "code" | "severity">[]): Report {
+  const notices = found.map((each) => ({ ...each, text: "Text.", remedy: "Remedy.", command: "" }));
+  const health = found.some(({ severity }) => severity === "warning") ? "warning" : "ok";
+  return { health, verdict: assess(new SampleCluster(3).observation()), notices, operations: [] };
+}
+
+test("a site whose backups cannot be written is not called faultless", () => {
+  const terminal = fakeTerminal({ columns: 500 });
+  printHeadline(terminal, reportWith({ code: "backup-blocked", severity: "info" }));
+  expect(terminal.text()).toContain("the databases work, but backups cannot be written");
+});
+
+test.each(["info", "warning"] as const)("beside another %s, the last lines name a mass deletion", (severity) => {
+  const { text } = conclude(
+    reportWith({ code: "backup-stale", severity }, { code: "mass-deletion", severity: "info" }),
+  );
+  expect(text).toContain("see mass-deletion above");
 });

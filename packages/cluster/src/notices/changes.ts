@@ -12,12 +12,20 @@ const CHANGES_CHARACTERS_MAX = 200;
 const JUST_BEFORE_MS = 3_600_000;
 /** A deletion that is this recent may not be over, in ms. */
 const ONGOING_MS = 60_000;
+/** A deletion that took longer is reported as a period, in ms. */
+const MOMENT_MS = 3_000;
 
 const STOP_FIRST =
   "If this was not intended, first stop the client that deleted the rows, or it will delete them again.";
 
 const isoText = (ms: number): string => new Date(ms).toJSON() ?? "";
 const timeText = (ms: number): string => isoText(ms).replace(/T(.{8}).*/, " $1 UTC");
+
+function periodText(sinceMs: number, untilMs: number): string {
+  if (untilMs - sinceMs <= MOMENT_MS) return `at ${timeText(sinceMs)}`;
+  const day = `${isoText(sinceMs).split("T")[0]} `;
+  return `from ${timeText(sinceMs).replace(" UTC", "")} to ${timeText(untilMs).replace(day, "")}`;
+}
 
 function undeleteArguments({ selection: { sinceMs, untilMs, tables, client, from } }: MassDeletion): string[] {
   return [
@@ -37,7 +45,7 @@ function describeDeletion(deletion: MassDeletion, database: string, duration: (m
   const how = transactions === 1 ? "one transaction" : `${transactions} transactions in ${duration(untilMs - sinceMs)}`;
   const unknown = from === undefined ? ", without a comment" : ". The continuous backup does not record its comment";
   const client = comment === undefined ? unknown : `, with the comment ${JSON.stringify(comment)}`;
-  return `${total} ${database} rows were deleted at ${timeText(sinceMs)}. By table: ${counts.join(", ")}. The client used ${how}${client}.`;
+  return `${total} ${database} rows were deleted ${periodText(sinceMs, untilMs)}. By table: ${counts.join(", ")}. The client used ${how}${client}.`;
 }
 
 const massDeletion: NoticeDefinition = {

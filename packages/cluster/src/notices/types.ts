@@ -187,8 +187,12 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   /** The reader has just run `doctor`, so a notice that would name it again has an empty command, unless it asks to wait. */
   readonly isForDoctor?: boolean | undefined;
   readonly backupFolder?: string | undefined;
-  /** The file system of that folder. */
-  readonly backupDisk?: { readonly freeBytes: number; readonly isReadOnly: boolean } | undefined;
+  /** The file system of that folder, or why the path is no folder. */
+  readonly backupDisk?:
+    | { readonly freeBytes: number; readonly isReadOnly: boolean; readonly pathFault?: "missing" | "not-a-directory" }
+    | undefined;
+  /** Why each of the `sources` could not be read. One that is merely late has no entry. */
+  readonly sourceErrors?: Readonly<Record<string, string>> | undefined;
   /** Formats a number of ms. */
   readonly duration: (ms: number) => string;
 };

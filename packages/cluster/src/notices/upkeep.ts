@@ -19,6 +19,9 @@ const DRILL_DAYS = 35;
 const KEEPER_SILENT_S = { waiting: 300, acting: 3_600 };
 /** A keeper that runs repeats its decision within this time, in ms. */
 const KEEPER_ROUND_MS = 60_000;
+const ERROR_CHARACTERS_MAX = 300;
+
+const briefError = (message: string): string => message.replaceAll(/\s+/g, " ").trim().slice(0, ERROR_CHARACTERS_MAX);
 
 const occurrence = (sentences: readonly string[]): Occurrence | undefined =>
   sentences.length === 0 ? undefined : { text: sentences.join(" ") };
@@ -70,6 +73,8 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     command: ["ovnha", "doctor", "--content", "--json"],
     check: ({ differing = [] }) => occurrence(differing.map((name) => `The members of ${name} have different rows.`)),
   },
+  // It comes first, because it causes the next one.
+  backupBlocked,
   {
     code: "backup-stale",
     severity: "warning",
@@ -92,7 +97,6 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
       ),
   },
   backupFailed,
-  backupBlocked,
   {
     code: "backup-shrank",
     severity: "warning",
@@ -257,23 +261,21 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "info",
     title: "some checks were skipped because their data could not be read",
     explanation: "ovnha could not read data such as backups or certificates, which may be on another machine.",
-    ...advised([
-      {
-        text: "If the data should be readable from this machine, run {command} to see the error.",
-        command: ovnha("metrics"),
-      },
-      "Otherwise run the checks on the machine that has the data.",
-    ]),
-    command: ["ovnha", "metrics"],
+    remedy:
+      "If the data should be readable from this machine, fix the cause of the error. Otherwise run the checks on the machine that has the data.",
+    command: ["ovnha", "doctor"],
     alerts: { OvnExporterSourceFails: [] },
-    check({ sources = {}, observation }) {
-      // A finding already names the file that this machine cannot load.
+    check({ sources = {}, sourceErrors = {}, backupDisk, observation, isForDoctor }) {
+      // Another finding or notice already names the path that this machine cannot read.
       const isReported = (name: string): boolean =>
-        name === "certificates" && observation.databases.some(({ members }) => members.some(localTlsError));
-      const names = Object.keys(sources).filter((name) => sources[name] === false && !isReported(name));
-      return names.length === 0
-        ? undefined
-        : { text: `The following could not be read, so ovnha skipped the related checks: ${names.join(", ")}.` };
+        (name === "certificates" && observation.databases.some(({ members }) => members.some(localTlsError))) ||
+        (name === "backups" && backupDisk?.pathFault !== undefined);
+      const parts = Object.keys(sources)
+        .filter((name) => sources[name] === false && !isReported(name))
+        .map((name) => `${name} (${briefError(sourceErrors[name] ?? "no response in time")})`);
+      if (parts.length === 0) return undefined;
+      const text = `The following could not be read, so ovnha skipped the related checks: ${parts.join(", ")}.`;
+      return { text, ...(isForDoctor && { command: [] }) };
     },
   },
 ];

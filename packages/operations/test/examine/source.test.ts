@@ -15,7 +15,8 @@ test("a read that hangs is awaited once, is not started again, and ends the old 
   await vi.advanceTimersByTimeAsync(2_000);
   expect([await first, await source.get(hang, 2_000)]).toEqual([1, 1].map((value) => ({ isUp: true, value })));
   await vi.advanceTimersByTimeAsync(29_000);
-  expect([await source.get(hang, 2_000), await source.get(hang, 2_000)]).toEqual([{ isUp: false }, { isUp: false }]);
+  const failed = { isUp: false, error: "no response within 30 s" };
+  expect([await source.get(hang, 2_000), await source.get(hang, 2_000)]).toEqual([failed, failed]);
   expect(failures).toEqual([expect.stringContaining("within 30 s")]);
   answer(2);
   await vi.advanceTimersByTimeAsync(20_000);
@@ -26,7 +27,10 @@ test("a read that hangs is awaited once, is not started again, and ends the old 
 
 test("a source that is rarely read is tried again soon after a failure", async () => {
   const source = new Source<number>(300_000, () => {});
-  expect(await source.get(() => Promise.reject(new Error("no folder")), 2_000)).toEqual({ isUp: false });
+  expect(await source.get(() => Promise.reject(new Error("no folder")), 2_000)).toEqual({
+    isUp: false,
+    error: "no folder",
+  });
   await vi.advanceTimersByTimeAsync(10_000);
   expect(await source.get(async () => 1, 2_000)).toEqual({ isUp: true, value: 1 });
   await vi.advanceTimersByTimeAsync(10_000);

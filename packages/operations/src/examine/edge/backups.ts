@@ -1,5 +1,5 @@
 /** The last good backup of each database, by the manifests in the site's folder. */
-import { access, constants, statfs } from "node:fs/promises";
+import { access, constants, stat, statfs } from "node:fs/promises";
 import { withoutKeyRows } from "@ovnha/client/internal/core";
 import type { CatalogueEntry } from "@ovnha/backup";
 import {
@@ -94,6 +94,7 @@ export async function readBackupDisk({ backups }: Site, signal: AbortSignal): Pr
   if (backups === undefined) return undefined;
   try {
     await checkMount(backups, signal);
+    if (!(await stat(backups)).isDirectory()) return unusable("not-a-directory");
     const space = await statfs(backups);
     // A FUSE file system need not report its size, and then seems to be full.
     if (space.blocks === 0) return undefined;
@@ -104,10 +105,16 @@ export async function readBackupDisk({ backups }: Site, signal: AbortSignal): Pr
     );
     const hasInodes = space.files === 0 || space.ffree > 0;
     return { freeBytes: hasInodes ? usableBytes(space, true) : 0, isReadOnly };
-  } catch {
-    // `readBackups` reports why the directory cannot be read.
-    return undefined;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT") return unusable("missing");
+    // `readBackups` reports any other reason why the directory cannot be read.
+    return code === "ENOTDIR" ? unusable("not-a-directory") : undefined;
   }
+}
+
+function unusable(pathFault: "missing" | "not-a-directory"): NoticeFacts["backupDisk"] {
+  return { freeBytes: 0, isReadOnly: false, pathFault };
 }
 
 /** Returns whether a continuous backup is set up in the site's backup directory. An unreadable directory may have one. */

@@ -23,11 +23,12 @@ export type Evidence = Pick<Examination, "observation" | "verdict" | "history" |
   readonly isFollowed?: true;
   /** Whether each source could be read. */
   readonly sources: Readonly<Record<string, boolean>>;
+  readonly sourceErrors?: Readonly<Record<string, string>>;
 };
 
 export function conclude(
   site: Site,
-  { values, sources, isFollowed, ...evidence }: Evidence,
+  { values, sources, sourceErrors, isFollowed, ...evidence }: Evidence,
   isFull: boolean,
 ): Examination {
   const { tables: tableSizes, rewrites: rewritten, identity: doubts, directories, restarts, space, ...others } = values;
@@ -47,6 +48,7 @@ export function conclude(
     // A service that follows a site may have its backups mounted read-only on purpose.
     backupDisk: isFollowed && space?.isReadOnly ? undefined : space,
     sources: isFull ? sources : {},
+    sourceErrors,
   };
   const probes = probeSamples(evidence.probes);
   const found = noticesOf({

@@ -236,17 +236,19 @@ export class Examiner implements Disposable {
     begun: ReadonlyMap<string, Finish>,
     patienceOf: (definition: SourceDefinition<unknown>) => number,
     definitions = this.#definitions,
-  ): Promise<Pick<Evidence, "values" | "sources">> {
+  ): Promise<Pick<Evidence, "values" | "sources" | "sourceErrors">> {
     const sources: Record<string, boolean> = {};
+    const sourceErrors: Record<string, string> = {};
     const values = definitions.map(async ([name, definition]) => {
       const read = (): Promise<unknown> =>
         (begun.get(name) ?? definition.ask(this.#context, observation))({ observation, verdict, history });
-      const { isUp, value } = await this.#source(name, definition).get(read, patienceOf(definition));
+      const { isUp, value, error } = await this.#source(name, definition).get(read, patienceOf(definition));
       // A source that nothing waits for has not failed by being late.
       if (patienceOf(definition) > 0) sources[name] = isUp;
+      if (error !== undefined) sourceErrors[name] = error;
       return [name, value];
     });
-    return { values: Object.fromEntries(await Promise.all(values)), sources };
+    return { values: Object.fromEntries(await Promise.all(values)), sources, sourceErrors };
   }
 
   #source(name: string, { everyMs }: SourceDefinition<unknown>): Source<unknown> {

@@ -1,7 +1,7 @@
 /** Something that an examination reads besides the members. It may be slow, hang or fail, and must never hold up the rest. */
 import { formatDuration } from "@ovnha/client/util/quantities";
 
-export type Reading<T> = { readonly isUp: boolean; readonly value?: T };
+export type Reading<T> = { readonly isUp: boolean; readonly value?: T; readonly error?: string };
 
 /** A read that takes longer counts as failed, and the value before it is no longer reported. */
 const READ_MS_MAX = 30_000;
@@ -12,7 +12,6 @@ export class Source<T> {
   readonly #everyMs: number;
   readonly #onFailure: (reason: string) => void;
   #last: Reading<T> = { isUp: false };
-  #failure: string | undefined;
   #dueMs = 0;
   /** At most one read is under way, because one that hangs may occupy a thread or a process. */
   #current: { readonly startedMs: number; readonly ended: Promise<void> } | undefined;
@@ -39,7 +38,6 @@ export class Source<T> {
     let pauseMs = this.#everyMs;
     try {
       this.#last = { isUp: true, value: await Promise.resolve().then(read) };
-      this.#failure = undefined;
     } catch (error) {
       this.#fail((error as Error).message);
       pauseMs = Math.min(pauseMs, AFTER_FAILURE_MS);
@@ -51,9 +49,9 @@ export class Source<T> {
   }
 
   #fail(reason: string): void {
-    this.#last = { isUp: false };
-    if (reason !== this.#failure) this.#onFailure(reason);
-    this.#failure = reason;
+    const isNew = reason !== this.#last.error;
+    this.#last = { isUp: false, error: reason };
+    if (isNew) this.#onFailure(reason);
   }
 }
 
