@@ -169,7 +169,7 @@ describe.skipIf(realOvs() === "skip")("doctor", { timeout: 120_000 }, () => {
     await forEach(lab, "ls-add", SWITCHES);
     expect((await take(lab)).code).toBe(0);
     const path = join(backups, readdirSync(backups).find((name) => name.endsWith(".db")) ?? "");
-    const restored = await ovnha(lab, ["restore", path, "--yes"]);
+    const restored = await ovnha(lab, ["restore", path, "--yes", "--accept", "still-alive"]);
     expect(restored.code, restored.output).toBe(0);
     const { unchecked = [] } = await examine(await readSite(lab.path), { samples: 1 });
     expect(unchecked.map(({ what }) => what)).not.toContain("history");
