@@ -11,7 +11,7 @@ export {
 export { coverageHints, covers, uncoveredPeriods } from "./catalogue/coverage.ts";
 export { planDeletions } from "./catalogue/deletion.ts";
 export { readEmergencyEntry } from "./catalogue/edge/emergency.ts";
-export { type LogStart, readLogStart, REBUILT_MARKER } from "./catalogue/edge/log-start.ts";
+export { type LogStart, readLogStart } from "./catalogue/edge/log-start.ts";
 export { checkMoment, withSiblings } from "./catalogue/edge/moment.ts";
 export {
   backupDirectoryOf,

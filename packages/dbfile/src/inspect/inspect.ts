@@ -73,8 +73,6 @@ export type ClusterInspection = Common &
       readonly eid: string;
       readonly bytes: number;
       readonly dateMs: number | undefined;
-      /** Shows what wrote the snapshot, such as a compaction or a restore. */
-      readonly comment?: string | undefined;
     };
     /** Index of the first entry behind the snapshot. */
     readonly logStart: number;
@@ -151,7 +149,6 @@ function describeCluster(survey: ClusterSurvey, common: Common & SchemaFacts): C
       eid: header.prev_eid,
       bytes: snapshot === undefined ? 0 : snapshot.span.end - snapshot.span.start,
       dateMs: snapshot?.transaction?.dateMs,
-      comment: snapshot?.transaction?.comment,
     },
     logStart,
     logEnd,

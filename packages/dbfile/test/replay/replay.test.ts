@@ -294,7 +294,6 @@ describe("inspect", () => {
         eid: eid(10),
         bytes: Buffer.byteLength(JSON.stringify(HEADER.prev_data)),
         dateMs: at(1),
-        comment: "one\nline more",
       },
       logStart: 11,
       logEnd: 15,

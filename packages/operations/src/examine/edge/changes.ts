@@ -1,6 +1,6 @@
 /** Summarizes what has changed recently, from the members' logs and the continuous backup. */
 import { open } from "node:fs/promises";
-import { type ContinuousEntry, listStreams, REBUILT_MARKER } from "@ovnha/backup/internal";
+import { type ContinuousEntry, firstIndex, listStreams } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
 import type { Observation, RecentChanges } from "@ovnha/cluster/core";
 import { DATABASE_OF, type Site } from "@ovnha/cluster/internal/core";
@@ -113,8 +113,12 @@ async function summarize(reach: Reach, observation: Observation, database: strin
 
 /** A cluster's first snapshot has replaced no transactions. It has index 1, unless a restore or a recovery wrote it. */
 function isCompactedSince({ snapshot }: MemberLog, sinceMs: number): boolean {
-  if (snapshot === undefined || snapshot.index <= 1 || snapshot.comment?.startsWith(REBUILT_MARKER)) return false;
-  return (snapshot.dateMs ?? sinceMs) >= sinceMs;
+  if (snapshot === undefined || snapshot.index <= 1) return false;
+  const { index, dateMs } = snapshot;
+  if (dateMs === undefined) return true;
+  // A rebuild derives the index from the time, and keeps the earlier date of its source. No log grows as fast as that index.
+  const isRebuilt = index >= firstIndex({ highestIndex: 0, atMs: dateMs });
+  return !isRebuilt && dateMs >= sinceMs;
 }
 
 /** Reads the running cluster's files, the most recent first. A restore creates a new cluster, and may have undone a deletion. */

@@ -21,9 +21,7 @@ export type MemberLog = {
   /** The log is longer than {@link TAIL_BYTES}. */
   readonly isCut: boolean;
   /** Only a Raft log has one. */
-  readonly snapshot:
-    | { readonly index: number; readonly dateMs: number | undefined; readonly comment?: string | undefined }
-    | undefined;
+  readonly snapshot: { readonly index: number; readonly dateMs: number | undefined } | undefined;
 };
 
 /** Returns the transactions in a part of a database file. An incomplete line at either end is ignored. */
