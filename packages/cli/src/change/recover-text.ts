@@ -134,10 +134,12 @@ function forWholeSite({ db: _db, ...flags }: Flags): Flags {
 /** The command again, with the answers that were given before and those that the questions offer. */
 function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   const isRefused = (code: PlanFinding["code"]): boolean => questions.some((question) => question.code === code);
+  // Each stage risks other data, so consent to the first does not carry over to the second.
+  const spent = ["lose-writes", ...(questions.some(isAwaited) ? ["empty-database", "southbound-erased"] : [])];
   const given = [
     ...(flags.keep ?? []).map((name) => ["--keep", name]),
     ...(flags.stopped ?? []).map((name) => ["--stopped", name]),
-    ...(flags.accept ?? []).filter((risk) => risk !== "lose-writes").map((risk) => ["--accept", risk]),
+    ...(flags.accept ?? []).filter((risk) => !spent.includes(risk)).map((risk) => ["--accept", risk]),
     ...(flags.resynchronized === true && !isRefused("NOT_FOUND") ? [["--resynchronized"]] : []),
     ...(flags.northboundFirst === true && !isRefused("NOT_RESYNCHRONIZED") && !isRefused("NO_COMMANDS")
       ? [["--northbound-first"]]

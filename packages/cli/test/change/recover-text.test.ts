@@ -18,6 +18,11 @@ test("a confirmation that comes too early leads to the first stage alone", () =>
   expect(offered({ code: "NOT_FOUND", text: "needless" }, { resynchronized: true })).toEqual(["ovnha recover"]);
 });
 
+test("the second stage does not repeat the consent to an empty Northbound", () => {
+  const awaited = { code: "NOT_RESYNCHRONIZED", text: "waits", flags: ["--resynchronized"] } as const;
+  expect(offered(awaited, { accept: ["empty-database"] })).toEqual(["ovnha recover --resynchronized"]);
+});
+
 test("a first stage for Southbound alone leads to one for the site", () => {
   const flags = { northboundFirst: true, db: ["sb"] } as const;
   expect(offered({ code: "SOURCE_MISMATCH", text: "alone" }, flags)).toEqual(["ovnha recover --northbound-first"]);

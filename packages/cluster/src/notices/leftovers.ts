@@ -12,15 +12,15 @@ const KEEP_PODS =
   "Do not delete the ovnha-hold or ovnha-freeze pods, because a server that starts without its database file can bootstrap an empty cluster.";
 
 function awaitingResync(plan: string, { readings }: NoticeFacts): Occurrence {
-  const text = `The operation "${plan}" has restored Northbound. It has not changed Southbound yet, so that the chassis keep their flows.`;
+  const text = `The operation "${plan}" is waiting for Northbound to be resynchronized, and has left Southbound unchanged so that the chassis keep their flows.`;
   const running = (readings?.at(-1)?.members ?? []).filter(isRunning).map(({ member }) => member);
   if (running.length > 0)
     return {
-      text: `${text} ovn-northd should be paused, but is running on ${running.join(", ")}.`,
+      text: `ovn-northd should be paused, but is running on ${running.join(", ")}. ${text}`,
       ...advised({ text: "Run {command} to pause ovn-northd again.", command: ovnha("recover") }),
     };
   return {
-    text,
+    text: `ovn-northd is paused, so no change reaches the network. ${text}`,
     remedy:
       "Do not restart any ovn-controller, relay or ovn-northd. Wait until Neutron or Kubernetes has recreated its ports in Northbound, and then run the following command.",
     command: ["ovnha", "recover", "--resynchronized"],

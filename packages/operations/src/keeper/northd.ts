@@ -1,8 +1,7 @@
 /** Which instances of ovn-northd are the keeper's responsibility. `northd/plan.ts` decides whether it is safe to touch them. */
 import { pausedBy, recoveryNeeds } from "../northd/needs.ts";
 import { type Instance, instancesOf, mayRun, type NorthdSituation } from "../northd/state.ts";
-import { openRecords, type PlanRecord, unfinishedRecords } from "../plan/record.ts";
-import { isAwaited } from "../planners/northbound-first.ts";
+import { isAwaited, openRecords, type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { connectedAfter, type Decision } from "../steps/decision.ts";
 import { namesOf } from "../survey/server.ts";
 import type { KeeperContext } from "./context.ts";

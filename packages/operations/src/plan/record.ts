@@ -304,3 +304,8 @@ export function openRecords(records: readonly PlanRecord[]): PlanRecord[] {
 function isSuperseded({ plan }: PlanRecord, records: readonly PlanRecord[]): boolean {
   return records.some((later) => later.stage === "done" && later.isPartial !== true && later.supersedes.includes(plan));
 }
+
+/** Whether an earlier plan has restored Northbound first, and no later one has ended its wait. */
+export function isAwaited(records: readonly PlanRecord[] = []): boolean {
+  return unfinishedRecords(records).some(({ awaitsResync }) => awaitsResync);
+}

@@ -35,6 +35,7 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
   "MEMBER_COUNT",
   "VERSION",
   "SCHEMA_NEW",
+  "SOUTHBOUND_ERASED",
 ]);
 
 const riskOf = (code: PlanCode): string => code.toLowerCase().replaceAll("_", "-");

@@ -3,22 +3,18 @@
  * have two stages: Northbound with a paused ovn-northd, and then, once the operator has had the ports written again, Southbound.
  */
 import { type DatabaseKey, databasesOf, northdFolder, type Site } from "@ovnha/cluster/internal/core";
+import { plural } from "@ovnha/client/util/plural";
 import type { PlanFinding } from "../plan/plan.ts";
-import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
+import { isAwaited, type PlanRecord } from "../plan/record.ts";
 import { type Step, step } from "../plan/step.ts";
 import { serving } from "../steps/context.ts";
-import { stoppedWith } from "../survey/facts.ts";
+import { type RestoreFacts, stoppedWith } from "../survey/facts.ts";
 
 export interface StageOptions {
   /** Restores only Northbound, and leaves ovn-northd paused, so that the chassis keep their flows. */
   readonly northboundFirst?: boolean | undefined;
   /** The operator confirms that the ports are in Northbound again, so the plan may end that wait. */
   readonly resynchronized?: boolean | undefined;
-}
-
-/** Whether an earlier plan has restored Northbound first, and no later one has ended its wait. */
-export function isAwaited(records: readonly PlanRecord[] = []): boolean {
-  return unfinishedRecords(records).some(({ awaitsResync }) => awaitsResync);
 }
 
 /** What the plan would be about without the operator's stage. */
@@ -105,6 +101,32 @@ export function newerPortsLoss(site: Site, needsOneStage: boolean): string {
 }
 
 export const UNTRANSLATED_PORTS = "connectivity of newer ports, until ovn-northd has written them to Southbound";
+
+type BoundPorts = RestoreFacts["boundPorts"];
+
+/** Returns what the second stage costs: ovn-northd deletes the binding of each port that Northbound lacks. */
+export function missingPortsLoss(ports: BoundPorts): string[] {
+  if (typeof ports !== "object")
+    return ["connectivity of any ports that are not back in Northbound yet; ovnha could not count them"];
+  const { missing, total } = ports;
+  return missing === 0 ? [] : [`connectivity of ${missing} of ${plural(total, "port")}, which Northbound still lacks`];
+}
+
+/** Returns why the second stage needs the operator's consent. */
+export function missingPortsRisk(ports: BoundPorts): { readonly text: string; readonly remedy: string } | undefined {
+  if (ports === "unreadable")
+    return {
+      text: "ovnha could not read the ports of both databases, and ovn-northd would cut off any that Northbound lacks",
+      remedy: "try again once both databases respond",
+    };
+  if (ports === undefined || ports.missing <= ports.total / 2) return undefined;
+  return {
+    text:
+      `Northbound still lacks ${ports.missing} of the ${plural(ports.total, "port")} in Southbound. ` +
+      "ovn-northd would delete their bindings, and their traffic would stop",
+    remedy: "wait until Neutron or Kubernetes has written its ports to Northbound again",
+  };
+}
 
 export const AWAITED: PlanFinding = {
   code: "NOT_RESYNCHRONIZED",

@@ -68,6 +68,8 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
   const left = all.filter((target) => !withFile.includes(target));
   const freezes = exchange.freezes && site.profile.freeze.length > 0;
   const patient = (one: Step): Step => (patienceMs === undefined ? one : { ...one, patienceMs });
+  const isEmpty = (key: DatabaseKey): boolean =>
+    sources.some(({ database, kind }) => database === key && kind === "schema");
   return [
     preflightStep(all, diskNeeds(site, { ...hosts, sources }, databases)),
     ...clusters.flatMap((cluster) => prepareSteps(context, cluster)),
@@ -80,7 +82,9 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
     placeStep<Target>(context, "place", files, (target) => fileEffect(context, target, clusters), left),
     ...liftSteps(context, site.members, databases, { left }),
     { ...startAllStep(context, withFile, exchange.resetsOnUndo === true), before: files.map(placed) },
-    ...created.map((key) => loadedStep(key, serversOf(context, withFile, key), rowsIn(standaloneFile(context, key)))),
+    ...created.map((key) =>
+      loadedStep(key, serversOf(context, withFile, key), rowsIn(standaloneFile(context, key)), isEmpty(key)),
+    ),
     ...(freezes ? [thawStep(context)] : []),
   ];
 }

@@ -25,6 +25,8 @@ export interface ProofOptions {
   readonly databasesOnly?: boolean;
   /** By database, what the step that made a new cluster has counted in its source. */
   readonly counted?: Readonly<Partial<Record<DatabaseKey, FactRef>>>;
+  /** The new databases that start without rows, and so have none to lose. */
+  readonly empty?: readonly DatabaseKey[];
   /** How long a member of a new cluster may take to read its file and hear the leader, in ms. */
   readonly connectMs?: number;
   /** The steps that wait until ovn-northd has translated a change. */
@@ -61,7 +63,9 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
         FIND_CAUSE,
       ),
     ),
-    ...keys.flatMap((key) => rowsSteps(key, servers(key), options.counted?.[key])),
+    ...keys
+      .filter((key) => options.empty?.includes(key) !== true)
+      .flatMap((key) => rowsSteps(key, servers(key), options.counted?.[key])),
   ];
   const created = keys.filter((key) => options.counted?.[key] !== undefined);
   const room = roomSteps(created.flatMap((key) => membersOf(key).map((member) => ({ member, key }))));
@@ -102,9 +106,9 @@ function rowsSteps(key: DatabaseKey, [server, ...others]: readonly ServerRef[], 
  * Returns the step that directly follows the start of a new cluster. A server that cannot load its file still joins the quorum, and
  * a start script that ignores the file creates an empty database. No controller, ovn-northd or backup may get to see either.
  */
-export function loadedStep(key: DatabaseKey, servers: readonly ServerRef[], counted: FactRef): Step {
+export function loadedStep(key: DatabaseKey, servers: readonly ServerRef[], counted: FactRef, isEmpty: boolean): Step {
   const proof: Proof = { type: "loaded", servers, counted };
-  const claim = `the ${DATABASE_NAMES[key]} servers have loaded the restored data`;
+  const claim = `the ${DATABASE_NAMES[key]} servers have loaded the ${isEmpty ? "empty database" : "restored data"}`;
   return { ...proving(key, claim, proof, DATABASES_MS, FIND_CAUSE), id: `count.${key}`, phase: "verify" };
 }
 

@@ -225,6 +225,9 @@ export interface ContestedCluster {
   readonly lastWriteMs: number | undefined;
 }
 
+/** The number of ports that Southbound has a binding for, and how many of them Northbound lacks. */
+export type PortComparison = { readonly total: number; readonly missing: number };
+
 export interface RestoreFacts {
   /** 8 random hexadecimal digits; part of the names of all folders that the restore makes. */
   readonly id: string;
@@ -267,6 +270,8 @@ export interface RestoreFacts {
    * known to be in the site's cluster. A member is missing if it could not be probed.
    */
   readonly northboundProbes?: Readonly<Record<string, "own" | "other" | "nothing">> | undefined;
+  /** Only while the site waits for a second stage, and both databases have a server to ask. `unreadable`: a query has failed. */
+  readonly boundPorts?: PortComparison | "unreadable" | undefined;
   /** Free bytes of the work folder's file system. */
   readonly workFreeBytes: number;
   /** As {@link MemberDatabaseFacts.disk}. */

@@ -9,6 +9,7 @@ export type FileCondition = Extract<Condition, { readonly type: "has-file" | "sa
 export function flawOf({ file, isOpenFile }: DiskFacts): string | undefined {
   if (file === undefined) return "no database file";
   if (isOpenFile === false) return "database file replaced while in use";
+  if (file.sizeBytes === 0) return "empty database file";
   if (file.hasLeft === true) return "removed from the cluster";
   // ovsdb-server drops a torn last record, although `ovsdb-tool check-cluster` refuses the file.
   if (file.damage !== undefined && file.isTorn !== true) return "corrupt database file";

@@ -261,3 +261,14 @@ export function preparedAhead({ key, clusterId, servers, abandoned }: Situation)
       .map(({ to }) => to);
   });
 }
+
+/** Returns a server of the site's cluster that can answer a select. One with unapplied entries and no leader never does. */
+export function readableServer({ leader, servers, clusterId }: Situation): Server | undefined {
+  return (
+    leader ??
+    servers.find(
+      (server) =>
+        server.state === "answers" && server.clusterId === clusterId && (server.view.status?.unapplied ?? 0) === 0,
+    )
+  );
+}

@@ -135,6 +135,8 @@ export interface Survey {
   readonly backupFailure?: string | undefined;
   /** Clusters of which the operator has said that they are meant to be as they are. */
   readonly accepted?: readonly string[] | undefined;
+  /** The election timers that a keeper has noted in the backup directory, in ms, by cluster ID. */
+  readonly notedTimers?: Readonly<Record<string, number>> | undefined;
   /** Whether ovn-northd has ever written to this Northbound database. Undefined if that was not asked, or is not known. */
   readonly hadNorthd?: boolean | undefined;
   /** Those of an examination of this observation. A plan repairs nothing that they exclude. */
@@ -162,6 +164,7 @@ export type Evidence = JudgeOptions &
     | "unread"
     | "backupFailure"
     | "accepted"
+    | "notedTimers"
     | "notices"
   > & {
     readonly hosts?:

@@ -7,7 +7,20 @@ import type { PlanCode } from "../../src/plan/plan.ts";
 import type { Survey } from "../../src/survey/survey.ts";
 import { last } from "../keeper/rounds.ts";
 import { CLUSTER, hostsOf, NB, OTHER, observed, SB, State, siteOf } from "../rehearse/states.ts";
-import { acts, aside, harmOf, type More, NEXT, plan, record, remembers, site, spares, surveyOf } from "./surveys.ts";
+import {
+  actionsIn,
+  acts,
+  aside,
+  harmOf,
+  type More,
+  NEXT,
+  plan,
+  record,
+  remembers,
+  site,
+  spares,
+  surveyOf,
+} from "./surveys.ts";
 
 const EMPTY: PlanCode[] = ["EMPTY_DATABASE"];
 const EVERYTHING: PlanCode[] = [...EMPTY, "SOUTHBOUND_ERASED", "NEWER_FILE", "SECOND_CLUSTER"];
@@ -33,7 +46,10 @@ describe("with no file and no backup", () => {
 
   test("Northbound comes first, and ovn-northd stays paused until the operator has refilled it", async () => {
     const planned = plan(survey, { accept: EMPTY });
-    expect([emptied(planned), planned.questions[0]?.flags]).toEqual([["nb"], ["--resynchronized"]]);
+    expect([emptied(planned), planned.questions[0]?.flags]).toEqual([
+      ["nb"],
+      ["--resynchronized", "--accept", "empty-database"],
+    ]);
     expect(acts(planned).indexOf("pause")).toBeLessThan(acts(planned).indexOf("start"));
     expect(acts(planned)).toContain("pause");
     expect(acts(planned)).not.toContain("resume");
@@ -180,5 +196,42 @@ describe("where ovn-northd cannot be paused", () => {
     const single = parseSite("{ profile: debian, members: [{ name: m1, address: 10.0.0.1, ssh: m1 }] }", "site.yaml");
     const survey = surveyWith(single, ...[NB, SB].map((database) => new State(1, database).with("wiped", 1)));
     expect(planRecovery(single, survey, { accept: both })).toMatchObject({ standalone: [NB, SB], blockers: [] });
+  });
+});
+
+describe("the election timer of an empty Northbound", () => {
+  const timerOf = (more: Partial<Survey>): unknown => {
+    const survey = surveyWith(site, wiped(new State(3, NB)), new State(3, SB));
+    const observation = JSON.parse(JSON.stringify(survey.observation), (name, value) =>
+      name === "electionTimer" ? { ...value, ms: 3_000 } : value,
+    );
+    const planned = plan({ ...survey, observation, ...more }, { accept: EMPTY });
+    return actionsIn(planned).find((action) => action.kind === "create-cluster")?.electionTimerMs;
+  };
+
+  test("is the one that the keeper has noted", () => {
+    expect(timerOf({ history: remembers(CLUSTER), notedTimers: { [CLUSTER]: 5_000 } })).toBe(5_000);
+  });
+
+  test("is otherwise that of Southbound", () => {
+    expect(timerOf({})).toBe(3_000);
+  });
+});
+
+describe("the words for an empty Northbound", () => {
+  const survey = surveyWith(site, wiped(new State(3, NB)), new State(3, SB));
+
+  test("no step speaks of restored or lost rows, and the second stage needs no consent", () => {
+    const { steps, questions } = plan(survey, { accept: EMPTY });
+    const titles = steps.map(({ title }) => title).join("\n");
+    expect(titles).toContain("have loaded the empty database");
+    expect(titles).not.toMatch(/restored data|has not lost/);
+    expect(questions.map(({ flags }) => flags)).toEqual([["--resynchronized"]]);
+  });
+
+  test("only a site without a backup directory is told to set one", () => {
+    const remedyFor = (backups: string | undefined) => planRecovery({ ...site, backups }, survey).blockers[0]?.remedy;
+    expect(remedyFor(undefined)).toContain('set "backups"');
+    expect(remedyFor("/backups")).toMatch(/^if you have a backup outside/);
   });
 });

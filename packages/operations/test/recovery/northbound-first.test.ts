@@ -4,6 +4,8 @@ import { planRecovery } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";
 import { recordOf, unfinishedRecords } from "../../src/plan/record.ts";
 import { neutronWarnings } from "../../src/planners/neutron.ts";
+import type { PlanCode } from "../../src/plan/plan.ts";
+import type { RestoreFacts } from "../../src/survey/facts.ts";
 import { CLUSTER, hostsOf, NB, OTHER, observed, SB, State, siteOf } from "../rehearse/states.ts";
 import { acts, DAY_MS, harmOf, NEXT, plan, record, remembers, rivals, site, spares, surveyOf } from "./surveys.ts";
 
@@ -134,6 +136,26 @@ describe("after the first stage", () => {
     const northd = { ...accidental.hosts.northd, m2: "active" } as const;
     const planned = plan({ ...accidental, hosts: { ...accidental.hosts, northd } });
     expect(planned.steps.filter((step) => step.acts).map(({ title }) => title)).toEqual(["Pause ovn-northd on m2"]);
+  });
+
+  describe("with ports that only Southbound has", () => {
+    const secondStage = (boundPorts: RestoreFacts["boundPorts"], accept: PlanCode[] = []) => {
+      const survey = after(new State(3, SB));
+      return plan({ ...survey, hosts: { ...survey.hosts, boundPorts } }, { resynchronized: true, accept });
+    };
+
+    it("the plan counts them as a loss", () => {
+      expect(secondStage({ total: 217, missing: 0 })).toMatchObject({ blockers: [], losses: [] });
+      const losses = [expect.stringContaining("3 of 217 ports")];
+      expect(secondStage({ total: 217, missing: 3 })).toMatchObject({ blockers: [], losses });
+      expect(secondStage(undefined).losses.join()).toContain("could not count");
+    });
+
+    it.each([{ total: 217, missing: 216 }, "unreadable"] as const)("the plan needs consent for %j", (ports) => {
+      expect(secondStage(ports).blockers.map(({ flags }) => flags)).toEqual([["--accept", "southbound-erased"]]);
+      const accepted = secondStage(ports, ["SOUTHBOUND_ERASED"]);
+      expect([accepted.blockers, accepted.losses.length, acts(accepted)]).toEqual([[], 1, ["resume"]]);
+    });
   });
 
   it("a Southbound that has survived is kept", () => {

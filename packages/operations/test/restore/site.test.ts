@@ -189,3 +189,18 @@ test.each([
     expect.arrayContaining(["refill", "prove.northd", "prove.pods.app=ovn-central", "prove.ping"]),
   );
 });
+
+test("the second stage counts the ports that Northbound lacks, and needs consent if that is most of them", () => {
+  const secondStage = (missing: number, accept: PlanCode[] = []): RestorePlan => {
+    const records = [record({ awaitsResync: true })];
+    const facts = { ...makeFacts(() => WIPED, [SB]), records, boundPorts: { total: 10, missing } };
+    return planRestore(makeSite(), facts, { resynchronized: true, accept });
+  };
+  const asks = ({ blockers }: RestorePlan): boolean => blockers.some(({ code }) => code === "SOUTHBOUND_ERASED");
+  expect([secondStage(5), secondStage(6), secondStage(6, ["SOUTHBOUND_ERASED"])].map(asks)).toEqual([
+    false,
+    true,
+    false,
+  ]);
+  expect(secondStage(5).losses?.join()).toContain("5 of 10 ports");
+});

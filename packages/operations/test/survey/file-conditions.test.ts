@@ -1,7 +1,7 @@
 /** When a member may be started beside a server that calls itself the leader. */
-import { viewDatabase } from "@ovnha/cluster/internal/core";
+import { diskOf, viewDatabase } from "@ovnha/cluster/internal/core";
 import { expect, test } from "vitest";
-import { fileFailure } from "../../src/survey/file-conditions.ts";
+import { fileFailure, flawOf } from "../../src/survey/file-conditions.ts";
 import { NB, observed, State } from "../rehearse/states.ts";
 
 test("a leader of a past term, as on a full disk, does not keep a newer file from starting", () => {
@@ -28,4 +28,10 @@ test("a file that has changed makes the plan outdated, and an unreadable disk do
   expect(fileFailure({ type: "same-cluster", ...planned, member: "absent" }, view)).toEqual({
     why: expect.any(String),
   });
+});
+
+test("a file of 0 bytes is called empty, not corrupt", () => {
+  const disk = diskOf(observed(new State(3, NB).with("dead", 1)).databases[0]!.members[0]!)!;
+  const flawAt = (sizeBytes: number) => flawOf({ ...disk, file: { ...disk.file!, sizeBytes, damage: "no record" } });
+  expect([0, 10].map(flawAt)).toEqual(["empty database file", "corrupt database file"]);
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { realOvs } from "@ovnha/testkit";
 import { fault, type Loopback, ovnha } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";
-import { ctl } from "../../reports/support.ts";
+import { control, ctl } from "../../reports/support.ts";
 import {
   expectRun,
   expectTranslation,
@@ -26,6 +26,8 @@ describe.skipIf(realOvs() === "skip")("a database without a file or a backup", {
     mkdirSync(backups);
     configure(lab, { backups, identity: join(lab.folder, "guard/identity.json") });
     const passGuard = (member: string) => expectRun(lab, `backup check-dirs ${member} --remember`, 0);
+    // The lab has a third port, "port0".
+    for (const port of ["p1", "p2"]) await ctl(lab, "nb", "--wait=sb", "lsp-add", "first", port);
     await expectRun(lab, "status", 0);
     for (const member of lab.members) await passGuard(member);
     for (const member of lab.members) await fault(lab, "wiped", member, ["nb"]);
@@ -37,15 +39,22 @@ describe.skipIf(realOvs() === "skip")("a database without a file or a backup", {
     expect(command).toBe("recover --accept empty-database --yes");
     const said = await expectRun(lab, command, 1);
     expect(said).toContain("--resynchronized");
+    expect(said).not.toMatch(/source file|has not lost|--accept empty-database/);
+    expect(await expectRun(lab, "status", 2)).toContain("plan-unfinished: ovn-northd is paused");
     const [, plan = ""] = /ovnha-restore-(\w+)/.exec(said) ?? [];
     expect(readFileSync(keptFile(lab.server("m1"), plan), "utf8")).toBe("unreadable");
+    expect(await control(lab.server("m1"), "cluster/status", "OVN_Northbound")).toContain("Election timer: 2000");
     await ctl(lab, "nb", "ls-add", "refilled");
     // Another machine must not end the wait either.
     rmSync(join(lab.folder, "operator"), { recursive: true });
     await expectRun(lab, "recover --yes", 1);
     expect(await ctl(lab, "sb", "list", "Datapath_Binding")).toContain("first");
 
-    await expectRun(lab, "recover --resynchronized --yes", 0);
+    await ctl(lab, "nb", "lsp-add", "refilled", "p1");
+    expect(await expectRun(lab, "recover --resynchronized --yes", 1)).toContain("lacks 2 of the 3 ports");
+    expect(await ctl(lab, "sb", "list", "Port_Binding")).toContain("port0");
+    await ctl(lab, "nb", "lsp-add", "refilled", "p2");
+    expect(await expectRun(lab, "recover --resynchronized --yes", 0)).toContain("Loses connectivity of 1 of 3 ports");
     await expectTranslation(lab, "later");
     await expectWritesKept(lab, writers);
     for (const member of lab.members) await passGuard(member);

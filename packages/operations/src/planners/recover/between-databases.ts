@@ -2,6 +2,7 @@
 import type { DatabaseKey, Site } from "@ovnha/cluster/internal/core";
 import { podsRejected, selfManaged } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
+import { isAwaited } from "../../plan/record.ts";
 import {
   changesOf,
   connectedAfter,
@@ -17,7 +18,10 @@ import {
   startsEmpty,
 } from "../../steps/decision.ts";
 import type { Evidence } from "../../survey/survey.ts";
-import { AWAITED, isAwaited, type StageOptions } from "../northbound-first.ts";
+import { AWAITED, type StageOptions } from "../northbound-first.ts";
+
+/** Southbound is lost too, so the second stage needs the operator's consent again. */
+const AWAITED_EMPTY: PlanFinding = { ...AWAITED, flags: ["--resynchronized", "--accept", "empty-database"] };
 
 /** Returns the decisions for the databases that the plan covers. `only`: the databases that the operator has selected. */
 export function orderDatabases(
@@ -45,7 +49,11 @@ export function orderDatabases(
       return refuseWithoutNorthbound(isSelected("nb"));
     // The plan records the bootstrapped Southbound, because the next one no longer sees the Northbound that exposed it.
     if (needsResync)
-      return { kind: "wait-for-resync", bootstrapped: discardOf(decision).bootstrapped, questions: [AWAITED] };
+      return {
+        kind: "wait-for-resync",
+        bootstrapped: discardOf(decision).bootstrapped,
+        questions: [startsEmpty(decision) ? AWAITED_EMPTY : AWAITED],
+      };
     return decision.outcome;
   }
 

@@ -15,6 +15,7 @@ import { fitDamagedPods, isStuckOnDamagedPods } from "./damaged-pods.ts";
 import { copiesOf } from "./left-behind.ts";
 import { lostByStandalone } from "./lost-content.ts";
 import { diagnose, type Diagnosis, isUnclustered, isUnidentified, refuse } from "./diagnosis.ts";
+import { withEmptyTimers } from "./empty-timer.ts";
 import { keepCluster, runningVoters } from "./keep-cluster.ts";
 import { isVoting } from "./member-repair.ts";
 import { unpermittedCopies } from "../../survey/permission.ts";
@@ -39,7 +40,10 @@ export function decide(
   // 2. Classify each member.
   const diagnoses = situations.map((situation) => diagnose(site, situation));
   // 3. Decide for each database, and check that the decision leaves nothing behind that it may not.
-  const separate = withAnswers(diagnoses, decideEach(site, diagnoses, observation.endedMs));
+  const separate = withAnswers(
+    diagnoses,
+    withEmptyTimers(site, diagnoses, decideEach(site, diagnoses, observation.endedMs)),
+  );
   // 4. Apply the rules between the databases.
   const ordered = orderDatabases(separate, evidence, only);
   return unlessSelfManaged(site, unlessPodsRejected(site, fitPods(site, fitDamagedPods(site, ordered, separate))));

@@ -1,6 +1,6 @@
 /** The end of a recovery: lifts what earlier plans have left in force, and closes their records. */
 import { databasesOf, type Site } from "@ovnha/cluster/internal/core";
-import type { PlanRecord } from "../../plan/record.ts";
+import { isAwaited, type PlanRecord } from "../../plan/record.ts";
 import type { Step } from "../../plan/step.ts";
 import type { PlanContext } from "../../steps/context.ts";
 import {
@@ -13,7 +13,7 @@ import {
 } from "../../steps/decision.ts";
 import { thawStep } from "../../steps/new-cluster.ts";
 import { namesOf } from "../../survey/server.ts";
-import { AWAIT_STEP, isAwaited } from "../northbound-first.ts";
+import { AWAIT_STEP } from "../northbound-first.ts";
 import { releaseStep } from "./pods.ts";
 
 /** Steps with their line under "Plan". */

@@ -16,6 +16,11 @@ const NAME_BACKUPS: Advice = {
   needs: "site-file",
 };
 
+const FIND_BACKUP: Advice = {
+  text: "if you have a backup outside the site's backup directory, run {command}",
+  command: ovnha("restore", "FILE"),
+};
+
 const REACH_BACKUPS: Advice = {
   text: "a backup may well exist. Make the backups readable from this machine and try again, or copy one here and run {command}",
   command: ovnha("restore", "FILE"),
@@ -46,7 +51,7 @@ export function askForData(diagnosis: Diagnosis): PlanFinding {
     text: `no member has a usable database file, and ${backups}`,
     ...advised(
       joinSentences(
-        ...(sources.length > 0 ? sources : [NAME_BACKUPS]),
+        ...(sources.length > 0 ? sources : [diagnosis.site.backups === undefined ? NAME_BACKUPS : FIND_BACKUP]),
         backupLocation(diagnosis),
         offer?.advice ?? lastResort(diagnosis),
       ),

@@ -7,7 +7,7 @@ import { type NorthdPlan, planNorthd } from "../../northd/plan.ts";
 import { northdSituation } from "../../northd/state.ts";
 import { rowsIn } from "../../plan/places.ts";
 import { makePlan, type Plan, type PlanFinding } from "../../plan/plan.ts";
-import { openRecords, unfinishedRecords } from "../../plan/record.ts";
+import { isAwaited, openRecords, unfinishedRecords } from "../../plan/record.ts";
 import { noFilesRemedy } from "../../plan/site.ts";
 import { hasOnlyAddresses, NEEDS_HOST_ACCESS, withSiteFileHints } from "../../plan/site-file-advice.ts";
 import type { Step } from "../../plan/step.ts";
@@ -30,10 +30,17 @@ import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
 import { findRelays, hasSouthboundRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { memberTimers, timerWarnings } from "../../survey/election-timer.ts";
-import { whyNoFileExchange } from "../findings.ts";
+import { Findings, whyNoFileExchange } from "../findings.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
 import { neutronWarnings } from "../neutron.ts";
-import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
+import {
+  missingPortsLoss,
+  missingPortsRisk,
+  newerPortsLoss,
+  type StageOptions,
+  stageBlockers,
+  UNTRANSLATED_PORTS,
+} from "../northbound-first.ts";
 import { expectedSchemas } from "../schemas.ts";
 import { isBehindLastCommit, restoredBackup } from "./continuous.ts";
 import { decide } from "./decide.ts";
@@ -132,12 +139,14 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const lacksAccess = lacksHostAccess(site, summary);
   const questions = lacksAccess ? [NEEDS_HOST_ACCESS] : withSiteFileHints(site, open);
   const shared = sharedStop(site, decisions);
+  const endsWait = !isIdle && isAwaited(records) && !awaitsResync(decisions) && decisions.every(endsWorking);
   const refusals = [
     ...missingCommands(site, decisions),
     ...standbyBlockers(site, decisions),
     ...startsBesideHold(site, steps),
     ...repair.blockers,
     ...shared.blockers,
+    ...(endsWait ? missingPortsBlockers(facts, options) : []),
   ];
   const restoresNorthbound = decisions.some(
     (decision) => decision.key === "nb" && restoredBackup(decision) !== undefined,
@@ -185,7 +194,11 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ...shared.actions,
       ...line(...repair.summary.after, ...after),
     ],
-    losses: [...summary.losses, ...trafficLoss(site, facts, decisions, isStandalone)],
+    losses: [
+      ...summary.losses,
+      ...trafficLoss(site, facts, decisions, isStandalone),
+      ...(endsWait ? missingPortsLoss(hosts.boundPorts) : []),
+    ],
     questions: isIdle || stageRefusals.length === 0 ? questions : [],
     kind: "recovery",
     warnings: [
@@ -200,6 +213,13 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     workFolder: hosts.workFolder,
     rebuilt: rebuilt.map(({ database }) => database),
   };
+}
+
+function missingPortsBlockers({ hosts }: RecoveryFacts, { accept = [] }: RecoveryOptions): PlanFinding[] {
+  const findings = new Findings(accept);
+  const risk = missingPortsRisk(hosts.boundPorts);
+  if (risk !== undefined) findings.refuse("SOUTHBOUND_ERASED", risk.text, risk.remedy);
+  return findings.blockers;
 }
 
 /** A backup that is not the source, such as a damaged one, may show a conversion that the source has missed. */
@@ -251,6 +271,7 @@ function proofsOf(context: PlanContext, decisions: readonly Decision[], { afterP
     counted: Object.fromEntries(
       decisions.filter(isRebuilt).map(({ key }) => [key, rowsIn(standaloneFile(context, key))]),
     ),
+    empty: decisions.filter(startsEmpty).map(({ key }) => key),
     connectMs: context.connectMs,
     standalone: context.standalone,
     afterProof,

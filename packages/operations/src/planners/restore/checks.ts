@@ -1,12 +1,12 @@
 /** All checks of a restore, in the order in which the plan reports them. */
 import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
-import { openRecords } from "../../plan/record.ts";
+import { isAwaited, openRecords } from "../../plan/record.ts";
 import { timerWarnings } from "../../survey/election-timer.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
 import { timeText } from "../recover/time-text.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
-import { AWAITED, isAwaited, stageBlockers } from "../northbound-first.ts";
+import { AWAITED, missingPortsRisk, stageBlockers } from "../northbound-first.ts";
 import { checkBehind } from "./check-behind.ts";
 import { judgeAlive, judgeCluster } from "./check-cluster.ts";
 import { checkContinuous } from "./check-continuous.ts";
@@ -88,6 +88,8 @@ function checkStage(restore: Restore, findings: Findings, given: readonly Source
   const restoresNorthbound = !isRepeated && given.some(({ database }) => database === "nb");
   const scope = { restoresNorthbound, relaysEmptySouthbound, isStandalone: restore.standalone.length > 0 };
   findings.blockers.push(...stageBlockers(site, facts.records, options, scope));
+  const risk = stage === "sb" ? missingPortsRisk(facts.boundPorts) : undefined;
+  if (risk !== undefined) findings.refuse("SOUTHBOUND_ERASED", risk.text, risk.remedy);
 }
 
 function checkEarlierPlans({ facts, stage, finished }: Restore, findings: Findings): void {

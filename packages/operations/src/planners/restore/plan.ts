@@ -7,7 +7,7 @@ import { checkOptions } from "../../safety.ts";
 import { hadFiles, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { type Findings, refusalOfPlatform } from "../findings.ts";
-import { AWAITED, newerPortsLoss, UNTRANSLATED_PORTS } from "../northbound-first.ts";
+import { AWAITED, missingPortsLoss, newerPortsLoss, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { neutronWarnings } from "../neutron.ts";
 import { expectedSchemas } from "../schemas.ts";
 import { checkRestore } from "./checks.ts";
@@ -77,7 +77,11 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
     })),
     clients: restore.needsClientReset ? site.profile.clients : [],
     ...(standalone.length > 0 && { standalone: standalone.map((key) => DATABASE_NAMES[key]) }),
-    losses: ["all writes newer than the restored data", ...(stage === "nb" ? [] : [traffic])],
+    losses: [
+      "all writes newer than the restored data",
+      ...(stage === "nb" ? [] : [traffic]),
+      ...(stage === "sb" ? missingPortsLoss(facts.boundPorts) : []),
+    ],
     ...refusalOfPlatform(site),
   };
 }

@@ -36,6 +36,12 @@ export async function acceptedInBackups({ backups, configuredBackups }: Searched
   return notes.flatMap(({ clusterId, isAccepted }) => (isAccepted === true ? clusterId : []));
 }
 
+/** Returns the election timers that a keeper has noted there, in ms, by cluster ID. */
+export async function timersInBackups({ backups, configuredBackups }: SearchedSite): Promise<Record<string, number>> {
+  const notes = await readClusterNotes(configuredBackups ?? backups);
+  return Object.fromEntries(notes.flatMap(({ clusterId, electionTimerMs: ms }) => (ms ? [[clusterId, ms]] : [])));
+}
+
 /**
  * Returns the catalogue of a database, with what the site's records say. It has the backups in the site's directories, beside the
  * sources of a restore, in the directories `others`, and in `stores`.

@@ -12,15 +12,16 @@ import { memberTimers } from "../election-timer.ts";
 import type { RestoreFacts } from "../facts.ts";
 import { writtenSince } from "../lost-entries.ts";
 import { withSharedIdentity } from "../shared-identity.ts";
-import { type Situation, situationsOf } from "../situation.ts";
+import { readableServer, type Situation, situationsOf } from "../situation.ts";
 import type { Survey } from "../survey.ts";
+import { withBoundPorts } from "./bound-ports.ts";
 import { type SurveyOptions, surveyHosts } from "./hosts.ts";
 import { withNorthbounds } from "./northbounds.ts";
 import { globalRowIn, readNorthd } from "./northd.ts";
 import { type Places, placesOf } from "./places.ts";
 import { callServer } from "./servers.ts";
 import { withIdentifiedSources } from "./identify-sources.ts";
-import { acceptedInBackups } from "./site-backups.ts";
+import { acceptedInBackups, timersInBackups } from "./site-backups.ts";
 import { SiteFiles } from "./site-files.ts";
 
 export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "databases"> {
@@ -71,11 +72,11 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
     const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
     const accepted = [...(options.accepted ?? []), ...(await acceptedInBackups(site))];
     history = withSharedIdentity(history, observation, hosts.records, accepted);
-    const found = await files.add({ observation, history, hosts, accepted });
+    const found = await files.add({ observation, history, hosts, accepted, notedTimers: await timersInBackups(site) });
     const survey = await withNorthdPast(places, (await options.settle?.(found, (more) => files.add(more))) ?? found);
-    return number >= (samplesFor?.(survey) ?? 1)
-      ? withRestoreFacts(site, await withIdentifiedSources(site, await withNorthbounds(places, survey), options))
-      : undefined;
+    if (number < (samplesFor?.(survey) ?? 1)) return undefined;
+    const queried = await withBoundPorts(places, await withNorthbounds(places, survey));
+    return withRestoreFacts(site, await withIdentifiedSources(site, queried, options));
   };
   for (let number = 1; ; number++) {
     const isWhole = samplesFor === undefined || number % SAMPLES_LEAST === 0;
@@ -170,13 +171,7 @@ async function withNorthdPast(places: Places, survey: Survey): Promise<Survey> {
   const states = Object.values(survey.hosts.northd ?? {});
   if (states.length === 0 || states.includes("active")) return survey;
   const north = situationsOf(places.site, survey.observation, survey).find(({ key }) => key === "nb");
-  // A server holds back even a select until it has applied its whole log, and without a leader it never does.
-  const server =
-    north?.leader ??
-    north?.servers.find(
-      ({ state, clusterId, view }) =>
-        state === "answers" && clusterId === north.clusterId && (view.status?.unapplied ?? 0) === 0,
-    );
+  const server = north && readableServer(north);
   if (north === undefined || server === undefined) return survey;
   const select = [north.database, { op: "select", table: "NB_Global", where: [] }];
   const hadNorthd = await callServer(
