@@ -59,6 +59,8 @@ export interface Plan {
   readonly accidental?: readonly string[];
   /** The databases that get what the operator has chosen, as in a restore: a file instead of the others of its cluster, or no rows. */
   readonly chosen?: readonly string[];
+  /** Northbound was refilled with new rows, so ovn-northd recreates every port binding. */
+  readonly recreatesBindings?: boolean;
   /** The schema names of the databases that it restores as standalone. */
   readonly standalone?: readonly string[];
   /** The schema version that each new database should have, by schema name. `Result.oldSchemas` lists those that do not. */

@@ -239,6 +239,7 @@ const plan = z.looseObject({
   keptIndexes: z.record(text, z.number()).optional(),
   accidental: z.array(text).optional(),
   chosen: z.array(text).optional(),
+  recreatesBindings: z.boolean().optional(),
   standalone: z.array(text).optional(),
   schemaVersions: z.record(text, text).optional(),
   supersedes: z.array(text).optional(),

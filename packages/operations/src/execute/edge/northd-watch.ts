@@ -51,7 +51,8 @@ export class NorthdWatch implements AsyncDisposable {
     const concernsNorthd = plan.steps.some(
       ({ id }) => id === "prove.northd" || id === "resume" || id === "start-northd",
     );
-    this.#watchesBindings = !undo && (concernsNorthd || plan.givesUp !== undefined);
+    const keepsBindings = !undo && plan.recreatesBindings !== true;
+    this.#watchesBindings = keepsBindings && (concernsNorthd || plan.givesUp !== undefined);
     if (this.#watchesBindings && !isFromBackup(plan, DATABASE_NAMES.sb))
       this.#before = this.#readBindings(plan.clusterIds?.[DATABASE_NAMES.sb]);
   }

@@ -6,6 +6,7 @@
 import type { Advice } from "@ovnha/cluster/core";
 import { joinSentences, partsOf } from "@ovnha/cluster/internal";
 import type { PlanCode } from "../../plan/plan.ts";
+import { type PlanRecord, unfinishedRecords } from "../../plan/record.ts";
 import { hostFacts, type SourceFacts } from "../../survey/facts.ts";
 import { savedFiles } from "../../survey/file-evidence.ts";
 import { isSameAddress, mayBeUnmounted, type Server } from "../../survey/server.ts";
@@ -136,4 +137,11 @@ export function emptyLosses({ key, options }: Situation): string[] {
     "any earlier rows, including the listeners and certificate paths in the Connection and SSL tables",
     ...(stopsTraffic ? [`workload traffic, until ${refill}`] : []),
   ];
+}
+
+/** Returns whether an unfinished plan has created Northbound without rows. */
+export function hasStartedEmpty(records: readonly PlanRecord[]): boolean {
+  return unfinishedRecords(records)
+    .flatMap(({ successions }) => successions)
+    .some(({ database, source }) => database === "nb" && source?.isEmpty === true);
 }

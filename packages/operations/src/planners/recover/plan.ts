@@ -44,6 +44,7 @@ import {
 import { expectedSchemas } from "../schemas.ts";
 import { isBehindLastCommit, restoredBackup } from "./continuous.ts";
 import { decide } from "./decide.ts";
+import { hasStartedEmpty } from "./empty-database.ts";
 import { finishingParts, withScaledThaw } from "./finish.ts";
 import { erasedSouth, uncheckedLosses } from "./lost-content.ts";
 import { otherDatabaseQuestions } from "./other-databases.ts";
@@ -167,6 +168,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     databases: decisions.map(({ database }) => database),
     ...clusterFields(decisions),
     ...repair.fields,
+    ...(endsWait && hasStartedEmpty(records) && { recreatesBindings: true }),
     ...schemaFields(facts, decisions),
     ...(isStandalone && { standalone: standalone.map((key) => DATABASE_NAMES[key]) }),
     ...(unfinished.length === 0 ? {} : { supersedes: unfinished }),
