@@ -6,7 +6,8 @@ import { NOTICES, noticesOf } from "../src/notices/notices.ts";
 import { NORTH } from "./two-databases.ts";
 
 const cluster = new SampleCluster(3);
-for (const index of [1, 2, 3]) cluster.disk(index, { process: "running", file: { path: "/db", sizeBytes: index * 102_400 } });
+for (const index of [1, 2, 3])
+  cluster.disk(index, { process: "running", file: { path: "/db", sizeBytes: index * 102_400 } });
 const observation = cluster.observation();
 const base = { observation, verdict: assess(observation), duration: String, backupFolder: "/b", isForDoctor: true };
 const notices = (more: Partial<NoticeFacts>): FoundNotice[] => noticesOf({ ...base, ...more });
