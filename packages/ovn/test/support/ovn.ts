@@ -1,10 +1,10 @@
 /** Northbound databases for the tests of the reconciler, and their content in a form that can be compared. */
-import { once } from "node:events";
 import { join } from "node:path";
 import type { Database } from "@ovnha/client";
 import { type AnyRow, formatSchema } from "@ovnha/client/core";
-import { rawCall, runCommand, SCHEMAS, startProcess, startStandalone } from "@ovnha/testkit";
+import { rawCall, runCommand, SCHEMAS, startStandalone } from "@ovnha/testkit";
 import { Northbound, type NorthboundDatabase, openNorthbound } from "../../src/index.ts";
+import { startNorthd } from "./northd.ts";
 
 let traces = 0;
 
@@ -41,8 +41,7 @@ async function start(schemas: readonly (string | object)[], programs: string | u
   const server = await startStandalone({ schemas });
   const { remote, dir } = server;
   const args = [`--ovnnb-db=${remote}`, `--ovnsb-db=${remote}`, `--unixctl=${dir}/northd.ctl`];
-  const northd = programs === undefined ? undefined : startProcess(`${programs}ovn-northd`, args, join(dir, "northd"));
-  const exited = northd && once(northd, "exit");
+  const northd = programs === undefined ? undefined : startNorthd(`${programs}ovn-northd`, args, join(dir, "northd"));
   const nb = await openNorthbound({ remote });
   return {
     nb,
@@ -54,8 +53,7 @@ async function start(schemas: readonly (string | object)[], programs: string | u
       (await trace(remote, join(dir, "trace.ctl"), [{ datapath, from, to, port: 22 }]))[0] === true,
     async [Symbol.asyncDispose]() {
       await nb.close();
-      northd?.kill("SIGKILL");
-      await exited;
+      await northd?.[Symbol.asyncDispose]();
       await server[Symbol.asyncDispose]();
     },
   };
