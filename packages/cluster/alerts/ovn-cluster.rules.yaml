@@ -353,7 +353,7 @@ groups:
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#ovn-northd"
       - alert: OvnNotice
         # The other codes have rules of their own.
-        expr: ovn_notice{severity!="info", code=~"plan-unfinished|data-replaced|data-missing|identity-unknown|pods-rejected|leader-checker-unsafe|self-managed|webhook-fail-closed|storage-volatile|directory-unfit|restart-unsafe|backup-failed|master-replacement|client-addresses-stale|southbound-erased|northd-stale|northd-cut-off|northd-commit-fails|northd-reconnects|northd-crashes|northd-elsewhere|northd-loses-lock|northd-overloaded|northd-cannot-take-over|northd-memory-high|no-listener|controller-blocked|port-contested|schema-mismatch|descriptors-low|pool-nearly-full|table-dominates|row-rewritten|mass-deletion|chassis-deleted|settings-changed|content-differs"} > 0
+        expr: ovn_notice{severity!="info", code=~"plan-unfinished|data-replaced|data-missing|identity-unknown|pods-rejected|leader-checker-unsafe|self-managed|webhook-fail-closed|storage-volatile|directory-unfit|restart-unsafe|backup-blocked|backup-failed|master-replacement|client-addresses-stale|southbound-erased|northd-stale|northd-cut-off|northd-commit-fails|northd-reconnects|northd-crashes|northd-elsewhere|northd-loses-lock|northd-overloaded|northd-cannot-take-over|northd-memory-high|no-listener|controller-blocked|port-contested|schema-mismatch|descriptors-low|pool-nearly-full|table-dominates|row-rewritten|mass-deletion|chassis-deleted|settings-changed|content-differs"} > 0
         for: 2m
         labels:
           severity: "{{ $labels.severity }}"
