@@ -88,7 +88,10 @@ describe.skipIf(realOvs() === "skip")("undelete of many rows", { timeout: 240_00
     await write(site, "pg-add emptied", "pg-add recreated", "acl-add recreated to-lport 1 outport==@recreated drop");
     await write(site, "acl-add first to-lport 7 tcp allow", "acl-add first to-lport 8 udp drop");
 
-    await refused(site, `${period} --tables Logical_Switch_Port`, "without the drop rules of Port_Group kept");
+    // The random UUIDs decide which of the four ports is named.
+    expect(await refused(site, `${period} --tables Logical_Switch_Port`, "MISSING_TARGET")).toMatch(
+      /(\w+)-port would return without the drop rules of Port_Group \1 \(and 3 similar cases\)/,
+    );
     await undeleted(site, `${period} --skip-conflicts`);
     expect(await column(site, "Port_Group")).toEqual(["allowed", "emptied", "kept", "recreated"]);
     expect(await portsOf(site, "Logical_Switch", "first")).toEqual([
