@@ -1,7 +1,7 @@
 /** Finds the references by name that an undelete leaves broken, from the returning rows and to them. */
 import { definedNames, NAME_COLUMNS, type NameReference, nameReferences, REFERRING_TABLES } from "@ovnha/ovn/internal";
 import { labelOf, type LostRows, nameOf, type TableRow, undeleteCommand } from "./lost-rows.ts";
-import type { LiveRows, TableColumns } from "./rivals.ts";
+import type { LiveRows, TableColumns } from "./key-conflicts.ts";
 
 export type BrokenName = {
   /** Problems of one kind are reported as one. */

@@ -2,7 +2,7 @@
 import { CONFLICT_RULES, type ConflictRule } from "@ovnha/ovn/internal";
 import type { AnyRow } from "@ovnha/client/core";
 import { elementsOf, type LostRows, type Reference, type TableRow } from "./lost-rows.ts";
-import type { LiveRows, TableColumns } from "./rivals.ts";
+import type { LiveRows, TableColumns } from "./key-conflicts.ts";
 
 export type Conflict = {
   readonly lost: TableRow;

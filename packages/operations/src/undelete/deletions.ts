@@ -13,7 +13,7 @@ import {
   withChildren,
   withoutChildren,
 } from "./lost-rows.ts";
-import { PORTS } from "./rivals.ts";
+import { PORTS } from "./key-conflicts.ts";
 
 /** A transaction, and the file in which it was read. */
 export type FiledTransaction = TransactionFacts & { readonly place: string };

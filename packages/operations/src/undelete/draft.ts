@@ -14,7 +14,7 @@ import {
   type TableRow,
   undeleteCommand,
 } from "./lost-rows.ts";
-import { type LiveRows, nameRivals, PORTS, tablesFoundByName } from "./rivals.ts";
+import { type LiveRows, nameConflicts, PORTS, tablesFoundByName } from "./key-conflicts.ts";
 
 export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN" | "CONFLICT" | "SOURCE_CLUSTER";
 
@@ -174,15 +174,15 @@ export class Draft {
   refuseNames(isByUuid: boolean): void {
     const { content } = this.#lost;
     const namesakes = new Map<string, Set<string>>();
-    for (const { lost, rival } of nameRivals(this.#lost, [...this.returning.values()], this.#live)) {
+    for (const { lost, conflicting } of nameConflicts(this.#lost, [...this.returning.values()], this.#live)) {
       const name = nameOf(lost.row);
       const isRequested = this.owners.get(lost.row._uuid) === lost;
-      const wasNamesake = isRequested && content.tables.get(lost.table)?.get(rival.row._uuid)?.["name"] === name;
+      const wasNamesake = isRequested && content.tables.get(lost.table)?.get(conflicting.row._uuid)?.["name"] === name;
       if (wasNamesake && isByUuid && name !== undefined) {
-        namesakes.getOrInsert(`${lost.table} ${name}`, new Set()).add(rival.row._uuid);
+        namesakes.getOrInsert(`${lost.table} ${name}`, new Set()).add(conflicting.row._uuid);
         continue;
       }
-      const text = `${labelOf(rival)} (${rival.row._uuid.slice(0, 8)}) has the same name or unique key as the deleted ${labelOf(lost)}`;
+      const text = `${labelOf(conflicting)} (${conflicting.row._uuid.slice(0, 8)}) has the same name or unique key as the deleted ${labelOf(lost)}`;
       const remedy =
         wasNamesake && name !== undefined
           ? `both rows had this name before the deletion. To select the deleted row by UUID, run ${undeleteCommand(lost)}`

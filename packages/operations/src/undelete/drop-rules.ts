@@ -12,7 +12,7 @@ import {
   type TableRow,
   undeleteCommand,
 } from "./lost-rows.ts";
-import type { LiveRows, TableColumns } from "./rivals.ts";
+import type { LiveRows, TableColumns } from "./key-conflicts.ts";
 
 const GROUP = "Port_Group";
 const HOLDERS: readonly string[] = [GROUP, "Logical_Switch"];

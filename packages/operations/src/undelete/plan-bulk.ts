@@ -8,7 +8,7 @@ import { labelOf, type LostRows, type TableRow } from "./lost-rows.ts";
 import { draftChanges, type NamedRow, namedRow, type UndeleteChanges } from "./plan.ts";
 import { refusal } from "./refusals.ts";
 import { remainingRows } from "./remaining.ts";
-import { addressRivals, type LiveRows, nameRivals, type Rival } from "./rivals.ts";
+import { addressConflicts, type LiveRows, nameConflicts, type KeyConflict } from "./key-conflicts.ts";
 
 export type BulkChanges = UndeleteChanges & { readonly skipped: readonly NamedRow[] };
 type BulkOptions = {
@@ -79,9 +79,9 @@ function revokedRows(lost: LostRows, deletions: Deletions, live: LiveRows): Tabl
   const newer = asLiveRows([...rows.values()], live);
   const conflicts = findConflicts(lost, missing, [...lost.incoming, ...references], newer);
   const pairs = [
-    ...missing.flatMap((one) => (rows.has(one.row._uuid) ? { lost: one, rival: one } : [])),
-    ...nameRivals(lost, missing, newer),
-    ...conflicts.map((one) => ({ lost: one.lost, rival: one.present })),
+    ...missing.flatMap((one) => (rows.has(one.row._uuid) ? { lost: one, conflicting: one } : [])),
+    ...nameConflicts(lost, missing, newer),
+    ...conflicts.map((one) => ({ lost: one.lost, conflicting: one.present })),
   ];
   const revoked = new Set(pairs.filter((pair) => isReplaced(pair, deletions)).map((pair) => pair.lost.row));
   return missing.filter(({ row }) => revoked.has(row));
@@ -93,8 +93,8 @@ function asLiveRows(rows: readonly TableRow[], { schema }: LiveRows): LiveRows {
   return { schema, tables };
 }
 
-function isReplaced({ lost, rival }: Omit<Rival, "what">, { rows, created }: Deletions): boolean {
-  const [creation, deletion] = [created.get(rival.row._uuid), rows.get(lost.row._uuid)?.by];
+function isReplaced({ lost, conflicting }: Omit<KeyConflict, "what">, { rows, created }: Deletions): boolean {
+  const [creation, deletion] = [created.get(conflicting.row._uuid), rows.get(lost.row._uuid)?.by];
   return creation !== undefined && deletion !== undefined && !isBefore(creation, deletion);
 }
 
@@ -108,12 +108,15 @@ function supersededRows(lost: LostRows, deletions: Deletions, live: LiveRows): S
   const created = returning.filter(({ row }) => deletions.created.has(row._uuid));
   if (created.length === 0) return new Set();
   const newer = asLiveRows(created, live);
-  const isSuperseded = (pair: Omit<Rival, "what">): boolean =>
-    pair.lost.row !== pair.rival.row && isReplaced(pair, deletions);
+  const isSuperseded = (pair: Omit<KeyConflict, "what">): boolean =>
+    pair.lost.row !== pair.conflicting.row && isReplaced(pair, deletions);
   const pairs = [
-    ...nameRivals(lost, returning, newer),
-    ...addressRivals(lost, returning, newer, isSuperseded),
-    ...findConflicts(lost, returning, lost.incoming, newer).map((one) => ({ lost: one.lost, rival: one.present })),
+    ...nameConflicts(lost, returning, newer),
+    ...addressConflicts(lost, returning, newer, isSuperseded),
+    ...findConflicts(lost, returning, lost.incoming, newer).map((one) => ({
+      lost: one.lost,
+      conflicting: one.present,
+    })),
   ];
   return new Set(pairs.filter(isSuperseded).flatMap((pair) => draft.units.get(pair.lost.row._uuid) ?? []));
 }

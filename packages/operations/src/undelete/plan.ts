@@ -15,7 +15,7 @@ import {
   referencesOf,
   type TableRow,
 } from "./lost-rows.ts";
-import { addressRivals, isDynamic, type LiveRows, rivalColumns } from "./rivals.ts";
+import { addressConflicts, isDynamic, type LiveRows, keyConflictColumns } from "./key-conflicts.ts";
 import { scheduleRows, transactionsOf } from "./transactions.ts";
 
 export type NamedRow = {
@@ -58,7 +58,7 @@ export function neededColumns(all: LostRows, schema: DatabaseSchema): Map<string
     ...dropRuleColumns(all),
     ...conflictColumns(tables),
     ...nameColumns(lost),
-    ...tables.flatMap((table) => rivalColumns(schema, table)),
+    ...tables.flatMap((table) => keyConflictColumns(schema, table)),
     ...outgoing.map(({ table }) => [table, []] as const),
     ...restorable.map((one) => [one.from.table, isLimited(one) ? [one.column.name] : []] as const),
   ];
@@ -103,14 +103,14 @@ export function draftChanges(
   const restored = requireDropRules(lost, live, draft).filter((reference) => draft.keeps(reference));
   draft.requireParents(restored);
   draft.refuseNames(isByUuid);
-  for (const { lost: own, rival, what } of addressRivals(lost, returning, live)) {
-    const text = `${labelOf(rival)} now uses the address ${what}, which belonged to ${labelOf(own)}`;
-    const effect = isDynamic(rival, what)
+  for (const { lost: own, conflicting, what } of addressConflicts(lost, returning, live)) {
+    const text = `${labelOf(conflicting)} now uses the address ${what}, which belonged to ${labelOf(own)}`;
+    const effect = isDynamic(conflicting, what)
       ? "ovn-northd could move the running port to another IP address, and leave both ports with one MAC address"
       : "with a duplicate address, both could lose traffic";
     draft.risk(
       "ADDRESS_TAKEN",
-      `${own.table} ${rival.table}`,
+      `${own.table} ${conflicting.table}`,
       text,
       `${effect}. Check which of the two needs the address`,
       own,

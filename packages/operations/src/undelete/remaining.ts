@@ -1,7 +1,7 @@
 /** Continues a restore of which some rows are back already. */
 import type { Deletions } from "./deletions.ts";
 import { isChild, type LostRows, referencesOf, type TableRow } from "./lost-rows.ts";
-import type { LiveRows } from "./rivals.ts";
+import type { LiveRows } from "./key-conflicts.ts";
 
 /** Treats the deleted rows that exist again like surviving rows, which get their deleted children and members back. */
 export function remainingRows(lost: LostRows, deletions: Deletions, live: LiveRows): LostRows {

@@ -12,7 +12,7 @@ import {
   referencesOf,
   type TableRow,
 } from "./lost-rows.ts";
-import { PORTS } from "./rivals.ts";
+import { PORTS } from "./key-conflicts.ts";
 
 /** ovsdb-server needs about 35 ms to insert this many rows. */
 const TRANSACTION_ROWS = 500;

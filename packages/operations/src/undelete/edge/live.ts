@@ -8,7 +8,7 @@ import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { PlanError } from "../../plan/error.ts";
 import { ForeignRows, ownershipColumns } from "../../survey/foreign-rows.ts";
 import type { LostRows } from "../lost-rows.ts";
-import type { LiveRows } from "../rivals.ts";
+import type { LiveRows } from "../key-conflicts.ts";
 
 /** The running database that the plan is for. */
 export type LiveDatabase = {

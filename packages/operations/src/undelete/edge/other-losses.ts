@@ -3,7 +3,7 @@ import type { DbFile, FoundRow, Replayed } from "@ovnha/dbfile";
 import { type JsonObject, stringifyJson } from "@ovnha/client/core";
 import { transactionsOf } from "../../survey/edge/member-logs.ts";
 import { labelOf, type LostRows, referencesOf, type TableRow, undeleteCommand, withoutChildren } from "../lost-rows.ts";
-import type { LiveRows } from "../rivals.ts";
+import type { LiveRows } from "../key-conflicts.ts";
 import { BYTES_MAX, STEPS_MS } from "./deleted-before.ts";
 
 const NAMED_MAX = 5;

@@ -11,7 +11,7 @@ import type { UndeleteBlocker } from "../draft.ts";
 import { lostRows } from "../lost-rows.ts";
 import { neededColumns, planChanges, tagWarnings } from "../plan.ts";
 import { ambiguous, gapWarnings, notAtThatTime, notFound, refusal, stillThere, UUID_START_MIN } from "../refusals.ts";
-import type { LiveRows } from "../rivals.ts";
+import type { LiveRows } from "../key-conflicts.ts";
 import { readDeletedBefore } from "./deleted-before.ts";
 import { countForeignRows, DATABASE, type LiveDatabase, readLive } from "./live.ts";
 import { otherLosses } from "./other-losses.ts";

@@ -11,7 +11,7 @@ export type LiveRows = {
 
 export type TableColumns = readonly [table: string, columns: readonly string[]];
 
-export type Rival = { readonly lost: TableRow; readonly rival: TableRow; readonly what: string };
+export type KeyConflict = { readonly lost: TableRow; readonly conflicting: TableRow; readonly what: string };
 
 const [SWITCH, SWITCH_PORT, ROUTER_PORT] = ["Logical_Switch", "Logical_Switch_Port", "Logical_Router_Port"];
 export const PORTS: readonly string[] = [SWITCH_PORT, ROUTER_PORT];
@@ -25,8 +25,8 @@ const ADDRESS_COLUMNS: Readonly<Record<string, readonly string[]>> = {
 const MAC = /^[0-9a-f]{1,2}(:[0-9a-f]{1,2}){5}$/;
 const WITH_PORT = /^(?:([\d.]+)|\[(.+)\]):\d+$/;
 
-/** Returns the tables and columns that must be read to find the rivals of a row of this table. */
-export function rivalColumns(schema: DatabaseSchema, table: string): TableColumns[] {
+/** Returns the tables and columns that must be read to find the key conflicts of a row of this table. */
+export function keyConflictColumns(schema: DatabaseSchema, table: string): TableColumns[] {
   const own = [table, ["name", ...(schema.tables.get(table)?.indexes.flat() ?? [])]] as const;
   if (!(table in ADDRESS_COLUMNS)) return [own];
   const holders = Object.entries(ADDRESS_COLUMNS).map(([other, columns]) => [other, ["name", ...columns]] as const);
@@ -40,7 +40,7 @@ export function tablesFoundByName({ content, requested, isBulk }: LostRows): Set
 }
 
 /** A name need not be unique for the server, but ovn-nbctl and the clients find a switch or a router by it. */
-export function nameRivals(lost: LostRows, returning: readonly TableRow[], live: LiveRows): Rival[] {
+export function nameConflicts(lost: LostRows, returning: readonly TableRow[], live: LiveRows): KeyConflict[] {
   const named = tablesFoundByName(lost);
   const keysOf = ({ table, row }: TableRow): string[] => {
     const indexes = live.schema.tables.get(table)?.indexes ?? [];
@@ -54,22 +54,22 @@ export function nameRivals(lost: LostRows, returning: readonly TableRow[], live:
     return [...keys, ...shared, ...(isUnique ? [`${table} ${name}`] : [])];
   };
   const holders = holdersOf(live, keysOf);
-  const rivals = returning.flatMap((own) =>
-    keysOf(own).flatMap((what) => (holders.get(what) ?? []).map((rival) => ({ lost: own, rival, what }))),
+  const keyConflicts = returning.flatMap((own) =>
+    keysOf(own).flatMap((what) => (holders.get(what) ?? []).map((conflicting) => ({ lost: own, conflicting, what }))),
   );
-  return [...new Map(rivals.map((one) => [`${one.lost.row._uuid} ${one.rival.row._uuid}`, one])).values()];
+  return [...new Map(keyConflicts.map((one) => [`${one.lost.row._uuid} ${one.conflicting.row._uuid}`, one])).values()];
 }
 
 /**
- * Returns one rival per table for each address of a returning row, because thousands of NAT rules may share one. Rows that had the
- * same address at that time are no rivals. Nor are ports on two switches, unless it is a MAC address.
+ * Returns one conflict per table for each address of a returning row, because thousands of NAT rules may share one. Rows that had the
+ * same address at that time do not conflict. Nor do ports on two switches, unless it is a MAC address.
  */
-export function addressRivals(
+export function addressConflicts(
   lost: LostRows,
   returning: readonly TableRow[],
   live: LiveRows,
-  isWanted: (pair: Omit<Rival, "what">) => boolean = () => true,
-): Rival[] {
+  isWanted: (pair: Omit<KeyConflict, "what">) => boolean = () => true,
+): KeyConflict[] {
   const switchOf = switchesOf(lost, returning, live);
   const routers = routersOfNat(lost, live);
   const wanted = new Set(returning.flatMap(addressesOf));
@@ -79,23 +79,24 @@ export function addressRivals(
     const former = earlier === undefined ? [] : addressesOf({ table: one.table, row: earlier });
     return addresses.filter((address) => !former.includes(address)).map((address) => `${one.table} ${address}`);
   });
-  const competes = (own: TableRow, rival: TableRow, what: string): boolean => {
-    const { table, row } = rival;
+  const competes = (own: TableRow, conflicting: TableRow, what: string): boolean => {
+    const { table, row } = conflicting;
     // Load balancers can share an address, each with its own port.
     if (table === "Load_Balancer" && own.table === table)
-      return [own, rival].every((one) => wordsOf(one).includes(what));
+      return [own, conflicting].every((one) => wordsOf(one).includes(what));
     // The SNAT rules of one router share its address, as those of ovn-kubernetes's pods do.
     const isOnOneRouter = routers.has(row._uuid) && routers.get(row._uuid) === routers.get(own.row._uuid);
     if (isOnOneRouter && [own.row, row].every(({ type }) => type === "snat")) return false;
-    const isOnOneSwitch = switchOf(own) !== undefined && switchOf(own) === switchOf(rival);
+    const isOnOneSwitch = switchOf(own) !== undefined && switchOf(own) === switchOf(conflicting);
     return MAC.test(what) || !PORTS.includes(table) || !PORTS.includes(own.table) || isOnOneSwitch;
   };
   return returning.flatMap((own) =>
     addressesOf(own).flatMap((what) =>
       Object.keys(ADDRESS_COLUMNS).flatMap((table) => {
-        const isRival = (rival: TableRow): boolean => competes(own, rival, what) && isWanted({ lost: own, rival });
-        const rival = holders.get(`${table} ${what}`)?.find(isRival);
-        return rival === undefined ? [] : { lost: own, rival, what };
+        const isConflicting = (conflicting: TableRow): boolean =>
+          competes(own, conflicting, what) && isWanted({ lost: own, conflicting });
+        const conflicting = holders.get(`${table} ${what}`)?.find(isConflicting);
+        return conflicting === undefined ? [] : { lost: own, conflicting, what };
       }),
     ),
   );
