@@ -7,6 +7,9 @@ import { type MemberAnswer, voterCount } from "./voters.ts";
  *
  * A paused follower reads the queued heartbeats before it checks its own timer. But the followers replace a paused leader, and
  * a leader steps down if it needs the paused follower for its majority.
+ *
+ * This holds only for a limited pause. After twice the election timer plus 2 s, the follower loses its Raft connections, and can
+ * start an election before it reconnects.
  */
 export function canPause({ row, clusterSize }: MemberAnswer, answers: readonly MemberAnswer[]): boolean {
   if (row?.model !== "clustered" || !row.connected || clusterSize === 1) return true;

@@ -18,7 +18,10 @@ export type ReplayOptions = {
    * everything that is committed.
    */
   readonly index?: number | undefined;
-  /** Stops before the first transaction with a later date. Milliseconds since 1970. */
+  /**
+   * Stops before the first transaction with a later date. Milliseconds since 1970. Each date comes from the clock of the member
+   * that accepted the transaction, so dates need not increase. Stopping at the first gives a state that the database really had.
+   */
   readonly dateMs?: number | undefined;
   /** Also applies entries that may not be committed. Default: false. */
   readonly includeUncommitted?: boolean | undefined;

@@ -72,7 +72,10 @@ export interface NorthboundPlan extends Reconciliation {
 
 /** `timeoutMs` limits the whole call. By default, each request has the client's limit, and `wait` has 60 s. */
 export type ReconcileOptions = WaitOptions & {
-  /** Also waits until ovn-northd ("sb"), or every chassis ("hv"), has processed the change. It increments `nb_cfg`. */
+  /**
+   * Also waits until ovn-northd ("sb"), or every chassis ("hv"), has processed the change. It increments `nb_cfg`.
+   * A new port's VLAN tag can reach Southbound shortly after the wait has finished.
+   */
   readonly wait?: "sb" | "hv" | undefined;
   /** Commits only while this lock is held. */
   readonly lock?: Lock;

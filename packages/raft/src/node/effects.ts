@@ -46,6 +46,7 @@ type Stored = boolean | void;
  * numbers above 0 of `session_up`.
  */
 export interface Effects {
+  /** The caller must limit each session's queue of unsent messages. ovsdb-server allows 500 messages or 4 GiB. */
   send(session: number, message: Message): void;
   /** Keep a session to the address open until `undial`. Dial again whenever it closes. */
   dial(address: string): void;

@@ -8,7 +8,10 @@ import { compare, simulated } from "../../src/twin/edge/compare.ts";
 import { runReal } from "../../src/twin/edge/run.ts";
 import { findScenario, parseScenario } from "../../src/index.ts";
 
-/** Those that take about a minute; `ovnha sim twin` runs every one that processes can. */
+/**
+ * Those that take about a minute; `ovnha sim twin` runs every one that processes can. The pauses of s7, s22 and s23 agree only on
+ * an idle machine. s12 needs Open vSwitch 2.16, and s23 is unconfirmed on 3.4.6.
+ */
 const IN_CI = ["s1", "s2", "s3", "s4", "s5", "s6", "s7", "s8", "s12", "s14", "s15", "s17", "s22", "s23"];
 /** Those that cut links or move addresses. */
 const IN_NETWORKS = ["s9", "s10", "s11"];

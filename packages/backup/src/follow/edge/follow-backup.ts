@@ -43,8 +43,9 @@ const DAY_MS = 86_400_000;
 const LOG_BYTES_MIN = 4 * 2 ** 20;
 
 /**
- * Monitors clustered databases, and appends every change to standalone database files in the subdirectory `continuous` of the
- * backup directory. The files are synced twice a second. Outages and disk errors are reported through `onEvent`, and retried.
+ * Monitors clusters or single standalone servers, and appends every change to standalone database files in the subdirectory
+ * `continuous` of the backup directory. The files are synced twice a second. Outages and disk errors are reported through `onEvent`,
+ * and retried.
  * While another process writes the same database to that directory, this one reports `BUSY` and waits as a standby.
  *
  * The promise resolves after `signal` is aborted and the files are synced. A last upload can add 3 s.

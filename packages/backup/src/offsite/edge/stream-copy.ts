@@ -12,7 +12,7 @@ import { damagedFile, hasIntactRecords } from "./pieces.ts";
 import { putSegment, readSegmentState } from "./segment-file.ts";
 import type { StoredStream } from "./stored-streams.ts";
 
-/** How often an idle file's state is uploaded. */
+/** How often an idle file's state is uploaded. Its copy can therefore end this far in the past without lacking any change. */
 const IDLE_STATE_MS = 60_000;
 
 export class StreamCopy {

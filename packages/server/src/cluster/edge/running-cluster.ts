@@ -133,7 +133,10 @@ export class RunningCluster implements AsyncDisposable {
     this.#engine.lose("request");
   }
 
-  /** Ends the connection of the next transaction while the members still work on it. It is committed afterwards. */
+  /**
+   * Ends the connection of the next transaction while the members still work on it. It is committed afterwards. A concurrent write
+   * can prevent that commit if the transaction went to a follower, or with the `ovsdb-server` engine.
+   */
   dropReplyBeforeCommit(): void {
     this.#engine.lose("reply before commit");
   }
