@@ -56,6 +56,7 @@ const RULES: Readonly<Record<GuardedCall, SafetyRules>> = {
       untilMs: "number",
       tables: "array",
       client: "string",
+      stateFolder: "string",
     },
   },
   readSource: { options: { verify: "boolean" } },

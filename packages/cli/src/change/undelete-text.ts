@@ -55,6 +55,9 @@ function deletionLines(plan: UndeletePlan): string[] {
     ...(plan.transactions.length > 1
       ? [`The rows will return in ${plan.transactions.length} transactions, the rules before the ports.`]
       : []),
+    ...(plan.logCopies === undefined
+      ? []
+      : [`That can trigger a compaction, so the log will first be copied to ${plan.logCopies.folder}.`]),
   ];
 }
 

@@ -86,7 +86,8 @@ async function run(selection: UndeleteRequest, flags: Flags, inputs: Inputs): Pr
   const places = flags.from && (await inputs.fetch(flags.from, { wanted: "all", database: DATABASE_NAMES.nb }));
   const from = places && (await chosenBackups(places, "all", terminal, flags)).paths;
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
-  const known = await memoryOf(site, terminal).recall();
+  const memory = memoryOf(site, terminal);
+  const known = { ...(await memory.recall()), stateFolder: memory.folder };
   const search = (searched: Site): Promise<UndeletePlan> =>
     planUndelete(searched, { ...known, ...selection, from, accept, signal }).finally(progress.clear);
   const local = await search(site);

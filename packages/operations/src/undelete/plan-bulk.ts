@@ -26,14 +26,13 @@ export function planBulk(deleted: LostRows, deletions: Deletions, live: LiveRows
   const all = remainingRows(deleted, deletions, live);
   const revoked = revokedRows(all, deletions, live);
   const withheld = new Set(skipConflicts ? revoked : []);
-  const requested = all.requested.filter((one) => !withheld.has(one));
   const ofOtherTables = [...deletions.rows.keys()].filter((uuid) => !all.rows.has(uuid));
   const skipped = new Set<TableRow>();
   const reasons = new Set<string>();
   const named = (): NamedRow[] => [...withheld, ...skipped].map((one) => namedRow(all, one));
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    const leftOut = new Set([...ofOtherTables, ...skipped.values().map(({ row }) => row._uuid)]);
-    const lost = { ...all, requested, leftOut };
+    const leftOut = new Set([...ofOtherTables, ...[...withheld, ...skipped].map(({ row }) => row._uuid)]);
+    const lost = { ...all, leftOut };
     const superseded = supersededRows(lost, deletions, live);
     for (const one of superseded) skipped.add(one);
     if (superseded.size > 0) continue;

@@ -27,14 +27,16 @@ export function stateFolder(
   return join(base, "ovnha", createHash("sha256").update(name).digest("hex").slice(0, 12));
 }
 
-/**
- * Returns the path of a JSON file in a state folder.
- * @throws if the folder is missing, or another user could write to it: a planted id would make the real cluster foreign.
- */
-async function fileIn(folder: string, name: string): Promise<string> {
+/** @throws if a state folder is missing, or another user could write to it: a planted id would make the real cluster foreign. */
+export async function requireOwnFolder(folder: string): Promise<void> {
   const found = await lstat(folder);
   if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o022) !== 0)
     throw new Error(`${folder} must be a directory that this user owns and that no other user can write to`);
+}
+
+/** Returns the path of a JSON file in a state folder. */
+async function fileIn(folder: string, name: string): Promise<string> {
+  await requireOwnFolder(folder);
   return join(folder, `${encodeURIComponent(name)}.json`);
 }
 

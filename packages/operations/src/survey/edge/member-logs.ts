@@ -82,6 +82,8 @@ export function ownServers({ servers, clusterId }: Situation): Server[] {
   return filled.length === 1 && filled[0]?.clusterId?.startsWith(STANDALONE) === true ? filled : [];
 }
 
+export const logPlace = (member: string): string => `the Raft log on ${member}`;
+
 /** The time of the first state in a file, and of the last one if the file is behind its cluster. */
 export type Searched = {
   readonly place: string;
@@ -108,7 +110,7 @@ export class FileSearch<T> {
     const own = ownServers(situation).toSorted(newestFirst);
     const committed = Math.max(...own.map((server) => server.committed));
     for (const server of own) {
-      const place = `the Raft log on ${server.name}`;
+      const place = logPlace(server.name);
       const found = await this.#noting(place, async () => {
         const [host, path] = [places.host(server.name), server.member.databases[situation.key].file];
         const file = await host.find(path);

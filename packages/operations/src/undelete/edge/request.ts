@@ -40,6 +40,8 @@ export type DeletionsRequest = CommonRequest & {
   readonly client?: string | undefined;
   /** Leaves out the rows that a newer row has replaced, even if that row was deleted again, and those that would lack their drop rules. */
   readonly skipConflicts?: boolean | undefined;
+  /** Where a large restore copies the members' logs, and where earlier copies are searched. Default: the folder that `ovnha` uses. */
+  readonly stateFolder?: string | undefined;
 };
 
 /** Names one row, or selects the deletions of a transaction or a period. */
@@ -69,6 +71,8 @@ export type UndeletePlan = UndeleteChanges & {
     /** The rows that stay deleted, because of a conflict. The list omits their children. */
     readonly skipped: readonly NamedRow[];
   };
+  /** The members whose logs are copied to `folder` first, because a large restore can make them compact their history. */
+  readonly logCopies?: { readonly folder: string; readonly members: readonly string[] };
   /** What the operator must do afterwards: on a Neutron database, the synchronization. */
   readonly next?: PlanFinding;
 };

@@ -13,6 +13,7 @@ import { situationsOf } from "../../survey/situation.ts";
 import { checkOrigin } from "../origin.ts";
 import { commitPlan, type UndeleteOptions } from "./commit.ts";
 import { connect, DATABASE, type LiveDatabase, readLive } from "./live.ts";
+import { copyLogs } from "./log-copies.ts";
 import { NorthdPace, UNMARK } from "./northd-pace.ts";
 import { planDeletions } from "./plan-deletions.ts";
 import { planRow } from "./plan-row.ts";
@@ -73,14 +74,15 @@ function requireTable({ tables }: DatabaseSchema, table: string): void {
 /**
  * Commits the transactions of a plan, and reads the rows back. It is safe to plan and call again after any error.
  *
- * @throws PlanError `REFUSED` for a plan with blockers, or if the database has changed under it; nothing is written then.
- * `INCONSISTENT` if only some rows are back.
+ * @throws PlanError `REFUSED` for a plan with blockers, if the database has changed under it, or if its `logCopies` cannot be made;
+ * nothing is written then. `INCONSISTENT` if only some rows are back.
  */
 export async function undelete(site: Site, plan: UndeletePlan, options: UndeleteOptions = {}): Promise<void> {
   checkOptions("undelete", options);
   const { signal } = options;
   const [blocker] = plan.blockers;
   if (blocker !== undefined) throw new PlanError("REFUSED", blocker.text, { remedy: blocker.remedy });
+  await copyLogs(site, plan, signal);
   await using db = await connect(site, plan.clusterId, signal);
   const isPaced = plan.transactions.length > 1 && databasesOf(site).includes("sb");
   // An ovn-northd without Southbound has no pace to follow.
