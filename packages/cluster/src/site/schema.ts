@@ -330,7 +330,7 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
         .min(0)
         .optional()
         .describe(
-          "how many committed Raft log entries of each database the keeper may knowingly lose in a restore, once it has read every disk. Default: 0",
+          "how many committed Raft log entries of each database the keeper may knowingly lose in a restore, once it has read every disk. Default: 1000 with heal, and otherwise 0",
         ),
       webhook: z
         .url({ protocol: /^https?$/, error: "must be an http or https URL, such as https://alerts.example/ovn" })
