@@ -54,7 +54,8 @@ async function wipe(lab: Loopback, members: readonly string[]): Promise<void> {
   }
 }
 
-describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
+// The timeout exceeds that of one command, so that a command which hangs fails with its output.
+describe.skipIf(realOvs() === "skip")("restore", { timeout: 600_000 }, () => {
   test("chooses plainly between the periodic and the continuous backup", async () => {
     await using lab = await startLoopback();
     const backups = join(lab.folder, "backups");
