@@ -1,9 +1,12 @@
 /** What the tests of mass deletions do to a site. */
 import { followBackup } from "@ovnha/backup";
 import { listStreams } from "@ovnha/backup/internal";
+import { readSite, type Site } from "@ovnha/cluster";
+import { planUndelete, undelete, type UndeletePlan } from "@ovnha/operations";
 import { rawCall, type RawJson, waitFor } from "@ovnha/testkit";
-import { onTestFinished } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import type { OvnSite } from "../monitor/ovn-site.ts";
+import { rowsOf, startSite, write } from "./site.ts";
 
 export const NAMES: readonly string[] = Array.from({ length: 12 }, (_, number) => `g${number}`);
 export const since = (): string => `--since ${new Date().toISOString()}`;
@@ -56,4 +59,28 @@ export function startBackup(site: OvnSite): Backup {
     await fileAfterNow("currentMs");
   };
   return { recorded: () => fileAfterNow("currentMs"), startFile, stop };
+}
+
+export const numbers = (length: number): number[] => Array.from({ length }, (_, number) => number);
+
+/** Deletes a switch and a port group whose return needs three transactions. */
+export async function deleteNetwork(members = 1) {
+  const site = await startSite(members);
+  const ports = numbers(520).map((number) => `p${number}`);
+  await write(site, "ls-add net", ...ports.map((port) => `lsp-add net ${port}`), `pg-add all ${ports.join(" ")}`);
+  await write(site, "acl-add all to-lport 1 outport==@all drop");
+  const before = await rowsOf(site);
+  const sinceMs = Date.now();
+  await write(site, "ls-del net", "pg-del all");
+  const own = await readSite(site.path);
+  const plan = await planUndelete(own, { sinceMs });
+  expect(plan.transactions).toHaveLength(3);
+  return { site, own, plan, before, sinceMs, period: `--since ${new Date(sinceMs).toISOString()}` };
+}
+
+/** Stops a restore after its first transaction. */
+export async function interrupt(site: Site, plan: UndeletePlan): Promise<void> {
+  const abort = new AbortController();
+  const restore = undelete(site, plan, { signal: abort.signal, onProgress: () => abort.abort() });
+  await expect(restore).rejects.toMatchObject({ code: "INCONSISTENT" });
 }

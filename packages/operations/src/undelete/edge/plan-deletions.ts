@@ -5,10 +5,9 @@ import { commentText, isByClient, programOf } from "@ovnha/cluster/internal";
 import { selectsUnknown } from "@ovnha/cluster/internal/core";
 import type { DatabaseContent } from "@ovnha/dbfile";
 import { eachChange, type RowSides, type TransactionFacts } from "@ovnha/dbfile/internal";
-import { stateFolder } from "../../memory/edge/state-files.ts";
 import { neutronUndeleteWarning } from "../../planners/neutron.ts";
 import { timeText } from "../../planners/recover/time-text.ts";
-import { FileSearch, logPlace, type OpenedFile, stateAt } from "../../survey/edge/member-logs.ts";
+import { FileSearch, type OpenedFile, stateAt } from "../../survey/edge/member-logs.ts";
 import { hasNeutronKeys } from "../../survey/edge/neutron-keys.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { ARRIVAL_MS, type DeletedRow, Deletions, type FiledTransaction, isBefore } from "../deletions.ts";
@@ -16,7 +15,6 @@ import { neededColumns, tagWarnings } from "../plan.ts";
 import { planBulk } from "../plan-bulk.ts";
 import { gapWarnings, noDeletions, refusal } from "../refusals.ts";
 import { countForeignRows, DATABASE, type LiveDatabase, readLive } from "./live.ts";
-import { listLogCopies } from "./log-copies.ts";
 import type { DeletionsRequest, Planned, SearchContext, SearchResult } from "./request.ts";
 
 const CLIENTS_MAX = 5;
@@ -46,19 +44,9 @@ export async function planDeletions(context: SearchContext, request: DeletionsRe
     warnings: new Set(),
     beginsMs: Number.POSITIVE_INFINITY,
   };
-  const folder = request.stateFolder ?? stateFolder(database.site);
-  // A standalone server numbers its transactions anew after a compaction.
-  const hasCopies = from === undefined && (transaction === undefined || database.clusterId !== undefined);
-  const copies = hasCopies ? await listLogCopies(folder, database.clusterId) : [];
-  const endsEarly = ({ place, about }: OpenedFile): boolean =>
-    copies.includes(place) &&
-    transaction === undefined &&
-    about.format !== "joining" &&
-    (about.lastDateMs ?? 0) < untilMs;
   // A compaction or a new continuous file can fall into the period, so the search ends only with a file that has its start.
-  const search = new FileSearch(async (file) => {
-    if (file.about.name !== DATABASE) return undefined;
-    const opened = { ...file, isBehind: file.isBehind || endsEarly(file) };
+  const search = new FileSearch(async (opened) => {
+    if (opened.about.name !== DATABASE) return undefined;
     await addDeletions(findings, opened, request);
     // The continuous backup has its own clock, so a log that seems to cover the period does not rule out what was asked of it.
     if (client !== undefined && selectsUnknown(client) && opened.stream === undefined) return undefined;
@@ -70,9 +58,10 @@ export async function planDeletions(context: SearchContext, request: DeletionsRe
   const continuous = needsLog
     ? []
     : continuousSince(catalogue, sinceMs).filter(({ startMs }) => startMs <= untilMs + ARRIVAL_MS);
-  const files = from === undefined ? [...continuous.map(({ path }) => path), ...copies] : catalogue.ownFirst(from);
-  if (from !== undefined || !(await search.inLogs(placesOf(database.site, undefined, signal), situation)))
-    await search.inFiles(files);
+  const files = from === undefined ? continuous.map(({ path }) => path) : catalogue.ownFirst(from);
+  const isInLogs = from === undefined && (await search.inLogs(placesOf(database.site, undefined, signal), situation));
+  const isBeyondLogs = transaction === undefined ? findings.beginsMs > sinceMs : findings.places.length === 0;
+  if (!isInLogs) await search.inFiles(files);
   if (transaction === undefined && sinceMs < findings.beginsMs && Number.isFinite(findings.beginsMs))
     findings.warnings.add(
       `the history begins at ${timeText(findings.beginsMs)}, so earlier deletions are not included`,
@@ -80,15 +69,7 @@ export async function planDeletions(context: SearchContext, request: DeletionsRe
   const paths = findings.places.filter((place) => files.includes(place));
   const unread = paths.length === 0 ? [] : await addLaterChanges(findings, context, request, files);
   const plan = await planFindings(findings, database, request);
-  const members = database.site.members
-    .map(({ name }) => name)
-    .filter((name) => findings.places.includes(logPlace(name)));
-  const needsCopies = plan.transactions.length > 1 && members.length > 0;
-  return {
-    plan: needsCopies ? { ...plan, logCopies: { folder, members } } : plan,
-    unread: [...search.unread, ...unread],
-    paths,
-  };
+  return { plan, unread: [...search.unread, ...unread], paths, isBeyondLogs };
 }
 
 /** Returns the files of the continuous backup that end after a moment, the most recent first. */
@@ -134,12 +115,10 @@ async function addDeletions(findings: Findings, opened: OpenedFile, request: Del
   const { from, untilMs = Number.POSITIVE_INFINITY, signal } = request;
   const lateMs = stream !== undefined && from === undefined ? ARRIVAL_MS : 0;
   const own = await readDeletions(opened, { ...request, untilMs: untilMs + lateMs });
+  findings.beginsMs = Math.min(findings.beginsMs, beginsMs ?? Number.POSITIVE_INFINITY);
   const first = firstOf(own.rows.values());
   const earliest = firstOf(findings.deletions.rows.values());
-  const hasMore = findings.deletions.addEarlier(own);
-  // A file that is behind may end before the others begin, so it extends the history only together with the warning below.
-  if (hasMore || !isBehind) findings.beginsMs = Math.min(findings.beginsMs, beginsMs ?? Number.POSITIVE_INFINITY);
-  if (!hasMore || first === undefined) return;
+  if (!findings.deletions.addEarlier(own) || first === undefined) return;
   findings.places.push(place);
   const gaps = stream === undefined ? opened.warnings : gapWarnings(stream.state, first.dateMs);
   for (const text of gaps) findings.warnings.add(text);

@@ -52,7 +52,12 @@ export async function planRow(
   const plan: Planned = planned ?? refusal(exists ?? untimely ?? notFound(table, row, search.searched));
   const place = plan.found?.place;
   const isFile = place !== undefined && (from !== undefined || backups.some(({ path }) => path === place));
-  return { plan, unread: search.unread, paths: isFile ? [place] : [] };
+  return {
+    plan,
+    unread: search.unread,
+    paths: isFile ? [place] : [],
+    isBeyondLogs: isFile || (place === undefined && exists === undefined),
+  };
 }
 
 async function planFrom(

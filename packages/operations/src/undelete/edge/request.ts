@@ -14,6 +14,8 @@ type CommonRequest = Pick<SiteSurveyOptions, "history" | "accepted" | "records" 
   /** The files to take the rows from, in place of the members' logs and the site's backups: in this order, but the site's own data first. */
   readonly from?: readonly string[] | undefined;
   readonly accept?: readonly UndeleteRisk[] | undefined;
+  /** Where a large restore copies the members' logs, and where earlier copies are. Default: the folder that `ovnha` uses. */
+  readonly stateFolder?: string | undefined;
 };
 
 export type RowRequest = CommonRequest & {
@@ -40,8 +42,6 @@ export type DeletionsRequest = CommonRequest & {
   readonly client?: string | undefined;
   /** Leaves out the rows that a newer row has replaced, even if that row was deleted again, and those that would lack their drop rules. */
   readonly skipConflicts?: boolean | undefined;
-  /** Where a large restore copies the members' logs, and where earlier copies are searched. Default: the folder that `ovnha` uses. */
-  readonly stateFolder?: string | undefined;
 };
 
 /** Names one row, or selects the deletions of a transaction or a period. */
@@ -71,7 +71,7 @@ export type UndeletePlan = UndeleteChanges & {
     /** The rows that stay deleted, because of a conflict. The list omits their children. */
     readonly skipped: readonly NamedRow[];
   };
-  /** The members whose logs are copied to `folder` first, because a large restore can make them compact their history. */
+  /** A large restore can make the members compact their logs, so it first copies one to `folder`. It tries `members` in order. */
   readonly logCopies?: { readonly folder: string; readonly members: readonly string[] };
   /** What the operator must do afterwards: on a Neutron database, the synchronization. */
   readonly next?: PlanFinding;
@@ -92,6 +92,8 @@ export type SearchResult = {
   readonly unread: readonly string[];
   /** The files that the rows come from, other than the members' logs. */
   readonly paths: readonly string[];
+  /** The members' logs do not reach back far enough, or do not have the row. */
+  readonly isBeyondLogs: boolean;
 };
 
 export function isForRow(request: UndeleteRequest): request is RowRequest {

@@ -3,21 +3,22 @@ import { backupDirectoryOf } from "@ovnha/backup/internal";
 import { type DatabaseSchema, isUuid } from "@ovnha/client/core";
 import { nearestWord } from "@ovnha/client/util/nearest-word";
 import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/internal/core";
+import { stateFolder } from "../../memory/edge/state-files.ts";
 import { PlanError } from "../../plan/error.ts";
 import { checkOptions } from "../../safety.ts";
-import { ownServers } from "../../survey/edge/member-logs.ts";
+import { logPlace, ownServers } from "../../survey/edge/member-logs.ts";
 import { siteCatalogue } from "../../survey/edge/site-backups.ts";
 import { readSource } from "../../survey/edge/source.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
-import { situationsOf } from "../../survey/situation.ts";
+import { type Situation, situationsOf } from "../../survey/situation.ts";
 import { checkOrigin } from "../origin.ts";
 import { commitPlan, type UndeleteOptions } from "./commit.ts";
 import { connect, DATABASE, type LiveDatabase, readLive } from "./live.ts";
-import { copyLogs } from "./log-copies.ts";
+import { copyLogs, offerLogCopies } from "./log-copies.ts";
 import { NorthdPace, UNMARK } from "./northd-pace.ts";
 import { planDeletions } from "./plan-deletions.ts";
 import { planRow } from "./plan-row.ts";
-import { checkRequest, isForRow, type UndeletePlan, type UndeleteRequest } from "./request.ts";
+import { checkRequest, isForRow, type Planned, type UndeletePlan, type UndeleteRequest } from "./request.ts";
 
 const GLOBAL = "NB_Global";
 const CLEANUP_MS = 5_000;
@@ -47,7 +48,7 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const [globalRow] = globals.tables.get(GLOBAL)?.keys() ?? [];
   const catalogue = await siteCatalogue(site, situation, from?.map(backupDirectoryOf));
   const context = { database, situation, catalogue, hosts: survey.hosts };
-  const { plan, unread, paths } = await (isForRow(request)
+  const { plan, unread, paths, isBeyondLogs } = await (isForRow(request)
     ? planRow(context, request)
     : planDeletions(context, request));
   const sources = await Promise.all(paths.map((path) => readSource(path, { verify: false, signal })));
@@ -55,12 +56,24 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const origins = [...new Set(sources.map(({ cid }) => cid))].map((id) =>
     checkOrigin(catalogue, running, id, request.accept),
   );
+  const folder = request.stateFolder ?? stateFolder(site);
+  const members = membersToCopy(plan, situation);
+  const sinceMs = isForRow(request) ? undefined : request.sinceMs;
+  const offers = isBeyondLogs && from === undefined ? await offerLogCopies(folder, clusterId, sinceMs) : [];
   return {
     ...plan,
+    ...(members.length > 0 && { logCopies: { folder, members } }),
     clusterId,
     blockers: [...origins.flatMap(({ blockers }) => blockers), ...plan.blockers],
-    warnings: [...unread, ...origins.flatMap(({ warnings }) => warnings), ...plan.warnings],
+    warnings: [...unread, ...offers, ...origins.flatMap(({ warnings }) => warnings), ...plan.warnings],
   };
+}
+
+/** Returns all members if a large restore comes from their logs, first those whose logs were used. */
+function membersToCopy({ deletions, transactions }: Planned, situation: Situation): string[] {
+  const names = ownServers(situation).map(({ name }) => name);
+  const used = names.filter((name) => deletions?.places.includes(logPlace(name)));
+  return transactions.length > 1 && used.length > 0 ? [...new Set([...used, ...names])] : [];
 }
 
 function requireTable({ tables }: DatabaseSchema, table: string): void {
