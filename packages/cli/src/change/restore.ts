@@ -132,6 +132,13 @@ function checkDownloads({ problems: [problem] }: Inputs, { accept = [] }: Flags)
   });
 }
 
+/** A directory has backups of both databases. If only Southbound was given, it stays, so that the plan refuses it. */
+async function withoutSouthbound(paths: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+  const sources = await Promise.all(paths.map((path) => readSource(path, { verify: false, signal })));
+  const others = paths.filter((_path, index) => sources[index]?.database !== "sb");
+  return others.length > 0 ? others : paths;
+}
+
 async function begin(places: readonly string[], flags: Flags, inputs: Inputs): Promise<number> {
   const { terminal } = inputs;
   const { signal } = terminal;
@@ -139,12 +146,13 @@ async function begin(places: readonly string[], flags: Flags, inputs: Inputs): P
   const usesLogs = flags.at !== undefined && given.length === 0;
   const {
     site: written,
-    paths = [],
+    paths: chosen = [],
     passedOver = [],
     searched,
   }: Found = usesLogs
     ? { site: await reachFiles(await resolveSite(flags, terminal), terminal) }
     : await findBackups(given, flags, inputs);
+  const paths = flags.rebuildSb === true ? await withoutSouthbound(chosen, signal) : chosen;
   using past = flags.at === undefined ? undefined : new SourcesAt(written, flags.at, flags, inputs);
   const sources = usesLogs && past !== undefined ? [await past.read()] : [];
   for (const path of paths) {

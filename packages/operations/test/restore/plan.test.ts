@@ -62,6 +62,13 @@ describe("the plan for a lost cluster", () => {
     expect(plan.clients).toEqual([]);
   });
 
+  test.each(["kube-ovn", "debian"])("on %s, Southbound cannot be both regenerated and restored", (profile) => {
+    const facts = { ...makeFacts(), sources: [SOURCE, SB] };
+    const restore = (rebuildSouthbound: boolean): string[] =>
+      codes(planRestore(makeSite(findProfile(profile)), facts, { rebuildSouthbound, accept: ["SOURCE_MISMATCH"] }));
+    expect(restore(true)).toEqual(["refuse SOURCE_MISMATCH", ...restore(false)]);
+  });
+
   test("on Kube-OVN with a new Southbound, all members restart together, and the first gets a standalone file with UID 65534", () => {
     const missing = (): MemberDatabaseFacts => ({ ...DOWN, file: undefined });
     const profile = findProfile("kube-ovn");

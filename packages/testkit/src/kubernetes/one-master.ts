@@ -20,9 +20,9 @@ export const ONE_MASTER: Trial = {
     await operator.must("backup", "take", "--into", "backups");
     await operator.must("backup", "take", "--db", "nb", "--into", "north");
 
-    for (const more of [[], ["--rebuild-sb"]]) {
+    for (const words of [["north"], ["backups", "--rebuild-sb"]]) {
       await lab.server(MASTER, "nb").transact([{ op: "insert", table: "Address_Set", row: { name: "later" } }]);
-      await operator.must("restore", "north", ...more, "--accept", "still-alive", "--yes");
+      await operator.must("restore", ...words, "--accept", "still-alive", "--yes");
       await mustBeRestored(lab);
     }
 

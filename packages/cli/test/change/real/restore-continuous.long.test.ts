@@ -86,6 +86,9 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 600_000 }, () => {
     await wipe(lab, lab.members);
     const refusal = await exits(1, lab, "restore", backups, "--yes");
     const files = /to keep those changes, run `ovnha restore (\S+) (\S+) --site /.exec(refusal)?.slice(1) ?? [];
+    const regeneration = await exits(1, lab, "restore", backups, "--rebuild-sb", "--yes");
+    expect(regeneration).toContain("cannot create an empty Southbound");
+    expect(regeneration).toContain(`run \`ovnha restore ${files[0]} --rebuild-sb --site `);
     expect(await exits(3, lab, "restore", "--at", "0s ago")).toMatch(/ovnha recover.*nearest earlier/s);
     expect(await exits(0, lab, "restore", ...files, "--yes")).toContain("including any mistake");
     await expectRows(lab, last);

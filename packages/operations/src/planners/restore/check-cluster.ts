@@ -34,7 +34,7 @@ export function judgeCluster(restore: Restore, findings: Findings): void {
     findings.refuse(
       "NO_COMMANDS",
       `the ${profile.name} profile cannot create an empty Southbound database`,
-      "restore a Southbound backup too, or keep the current Southbound and let ovn-northd update it",
+      "run the command without --rebuild-sb. Either restore a Southbound backup too, or keep the current Southbound and let ovn-northd update it",
     );
   for (const key of databases)
     for (const member of serving(site, key)) {

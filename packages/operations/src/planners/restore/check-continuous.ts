@@ -5,12 +5,13 @@ import { hasLaterChanges } from "@ovnha/backup/internal";
 import type { SourceFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
 import { timeText } from "../recover/time-text.ts";
-import type { Restore } from "./decide.ts";
-import { joinSentences, ovnha } from "@ovnha/cluster/internal";
+import { type Restore, restoreCommand } from "./decide.ts";
+import { joinSentences } from "@ovnha/cluster/internal";
 
 /** Says what the sources include or lose, and names the command for the other kind of backup. */
-export function checkContinuous({ facts, current }: Restore, findings: Findings): void {
-  const { sources } = facts;
+export function checkContinuous(restore: Restore, findings: Findings): void {
+  const { current } = restore;
+  const { sources } = restore.facts;
   const continuous = sources.find(({ isContinuous }) => isContinuous);
   if (continuous !== undefined) {
     const { path, takenMs, alternative } = continuous;
@@ -19,9 +20,9 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
         ? ""
         : {
             text: `To use the periodic backup from ${timeText(alternative.takenMs)}, run {command}`,
-            command: otherCommand(sources, continuous),
+            command: otherCommand(restore, continuous),
           };
-    const earlier = ovnha("restore", folderOf(path), "--at", "TIME");
+    const earlier = restoreCommand(restore, folderOf(path), "--at", "TIME");
     findings.warn(
       "SOURCE_CONTINUOUS",
       `the continuous backup restores every change up to ${timeText(takenMs)}, including any mistake`,
@@ -42,8 +43,8 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
         `${source.path} is from a standby or a relay, so it may lack writes that the backup from ${timeText(source.lastCurrent.takenMs)} has`,
         {
           text: "to restore that backup, run {command}",
-          command: ovnha(
-            "restore",
+          command: restoreCommand(
+            restore,
             ...sources.map((one) => one.lastCurrent?.path ?? one.path),
             ...acceptedRisks(current, sources),
           ),
@@ -55,8 +56,8 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
         `this ${databaseName} backup lacks the writes that were lost when the Raft log went back after ${timeText(beforeRollback.takenMs)}`,
         {
           text: "to restore those writes instead of the later ones, run {command}",
-          command: ovnha(
-            "restore",
+          command: restoreCommand(
+            restore,
             ...sources.map((one) => one.beforeRollback?.path ?? one.path),
             ...acceptedRisks(current, sources),
           ),
@@ -72,7 +73,7 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
         alternative.isAfterRollback === true
           ? "that backup is from after a rollback, and lacks the writes that were lost then. To restore it anyway, run {command}"
           : "to keep those changes, run {command}",
-      command: otherCommand(sources, source),
+      command: otherCommand(restore, source),
     };
     // Going back is the purpose of a restore over the working cluster. A newly bootstrapped empty cluster does not count.
     const { quorum, servers } = current[key];
@@ -83,11 +84,11 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
 }
 
 /** Returns the command in which every source of the same kind as `replaced` is exchanged for its alternative. */
-function otherCommand(sources: readonly SourceFacts[], replaced: SourceFacts): AdvisedCommand {
-  const paths = sources.map(({ path, isContinuous, alternative }) =>
+function otherCommand(restore: Restore, replaced: SourceFacts): AdvisedCommand {
+  const paths = restore.facts.sources.map(({ path, isContinuous, alternative }) =>
     isContinuous === replaced.isContinuous ? (alternative?.path ?? path) : path,
   );
-  return ovnha("restore", ...paths);
+  return restoreCommand(restore, ...paths);
 }
 
 /** Returns the flag without which a restore over a working cluster is refused. */

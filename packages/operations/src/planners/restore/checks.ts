@@ -13,7 +13,7 @@ import { checkContinuous } from "./check-continuous.ts";
 import { checkContested, checkDoubt, checkNorthbound, checkOrigin, checkOtherClusters } from "./check-origin.ts";
 import { judgeRows } from "./check-rows.ts";
 import { checkSchema } from "./check-schema.ts";
-import { otherClusters, type Restore } from "./decide.ts";
+import { otherClusters, type Restore, restoreCommand } from "./decide.ts";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 
 /** Returns the blockers and warnings. `given` has the sources of both stages. */
@@ -23,6 +23,7 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
 
   // The sources are usable, and so are the hosts.
   checkStage(restore, findings, given);
+  checkRegeneration(restore, findings);
   judgeSources(sources, findings, options, facts.atMs);
   checkContinuous(restore, findings);
   checkSchema(facts, findings);
@@ -39,7 +40,7 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
     checkDoubt(findings, source);
     if (ordinary.includes(source)) checkOrigin(restore, findings, source);
   }
-  for (const source of given) checkReach(findings, source);
+  for (const source of given) checkReach(restore, findings, source);
   checkContested(restore, findings);
 
   // The site works afterwards.
@@ -55,7 +56,7 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
 }
 
 /** A source that ends before the requested time, or has a gap, would discard writes that the operator has asked to keep. */
-function checkReach(findings: Findings, { databaseName, endsEarly, gaps = [] }: SourceFacts): void {
+function checkReach(restore: Restore, findings: Findings, { databaseName, endsEarly, gaps = [] }: SourceFacts): void {
   for (const gap of gaps)
     findings.refuse("SOURCE_ENDS_EARLY", gap, "choose another time, or a file that is known to cover this one");
   if (endsEarly === undefined) return;
@@ -65,8 +66,18 @@ function checkReach(findings: Findings, { databaseName, endsEarly, gaps = [] }: 
     `this ${databaseName} data ends at ${timeText(endMs)}, and lacks any writes from then until the requested time, ${timeText(atMs)}`,
     {
       text: "to search the members' logs and the continuous backup for that time, run {command}",
-      command: ovnha("restore", "--at", new Date(atMs).toISOString()),
+      command: restoreCommand(restore, "--at", new Date(atMs).toISOString()),
     },
+  );
+}
+
+function checkRegeneration({ options, sources }: Restore, findings: Findings): void {
+  const south = sources.find(({ database }) => database === "sb");
+  if (options.rebuildSouthbound !== true || south === undefined) return;
+  findings.refuse(
+    "SOURCE_MISMATCH",
+    `--rebuild-sb discards Southbound, but the sources include the Southbound backup ${south.path}`,
+    "specify a Northbound backup instead, or run the command without --rebuild-sb",
   );
 }
 

@@ -1,4 +1,6 @@
 /** Decides what a restore replaces. The checks and the steps both follow from this decision, and neither changes it. */
+import type { AdvisedCommand } from "@ovnha/cluster/core";
+import { ovnha } from "@ovnha/cluster/internal";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import { openRecords, type PlanRecord } from "../../plan/record.ts";
 import { type ModelEvidence, standaloneDatabases } from "../../steps/storage-model.ts";
@@ -77,6 +79,11 @@ export function decideRestore(given: Site, surveyed: RestoreFacts, options: Rest
     finished,
     relaysEmptySouthbound,
   };
+}
+
+/** Returns a command that restores other sources, and treats Southbound as this restore does. */
+export function restoreCommand({ cleared }: Restore, ...sources: readonly string[]): AdvisedCommand {
+  return ovnha("restore", ...sources, ...(cleared.length > 0 ? ["--rebuild-sb"] : []));
 }
 
 /** Returns what the survey shows about the storage model of a database. */
