@@ -136,7 +136,7 @@ describe("restore", () => {
     const source = await withAlternative({ ...read, isContinuous: !asPeriodic }, { isNamed: asPeriodic });
     const current = { nb: { quorum: "present", servers: [{ cid: CLUSTER }] } };
     const findings = new Findings([]);
-    checkContinuous({ facts: { sources: [source] }, current } as unknown as Restore, findings);
+    checkContinuous({ facts: { sources: [source] }, current, cleared: [] } as unknown as Restore, findings);
     const behind = findings.warnings.filter(({ code }) => code === "SOURCE_BEHIND");
     return behind.map(({ text, remedy }) => `${text}: ${remedy}`).join("\n");
   }
