@@ -39,7 +39,8 @@ export {
 export { describeDoubt, type Identity } from "./catalogue/identity.ts";
 export { beginsLower, hasLaterChanges } from "./catalogue/order.ts";
 export { backupReachOf } from "./catalogue/reach.ts";
-export { findRowLoss } from "./catalogue/row-loss.ts";
+export { readFromServers } from "./take/edge/served-data.ts";
+export { clientRowsIn, findRowLoss } from "./catalogue/row-loss.ts";
 export { SiteCatalogue } from "./catalogue/site-catalogue.ts";
 export { addressesIn, type BackupStore, listedStore, readStores } from "./catalogue/store.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";

@@ -4,7 +4,7 @@ import type { MassDeletion, NoticeFacts, SettingChange } from "../src/core.ts";
 
 const SETTING: SettingChange = { database: "d", atMs: AT_MS, changes: ["SSL deleted"], comment: undefined };
 
-const DELETION: MassDeletion = {
+export const DELETION: MassDeletion = {
   tables: [{ table: "ACL", deleted: 24, before: 24 }],
   transactions: 1,
   comment: "gc",

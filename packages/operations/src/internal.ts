@@ -16,3 +16,4 @@ export { checkAccepted } from "./survey/accepted-warnings.ts";
 export { gate, PROGRESS } from "./execute/gate/gate.ts";
 export { checkServices } from "./protect/check/edge/check.ts";
 export { gateObstacles } from "./examine/gate-obstacles.ts";
+export { hasLostData, symptomsOf } from "./examine/outage.ts";

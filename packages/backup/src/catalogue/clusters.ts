@@ -1,7 +1,8 @@
 /** Summarizes the backups of each cluster, for the identity function. */
 import { isFromBucket } from "../store/names.ts";
-import { type CatalogueEntry, isVerified, labelOf } from "./entry.ts";
+import { type CatalogueEntry, countedRowsOf, isVerified, labelOf } from "./entry.ts";
 import { byCluster, isFromFuture, mostRecentFirst } from "./order.ts";
+import type { CountedRows } from "./row-loss.ts";
 
 /** A running cluster, or the cluster of a backup. A standalone database has no cluster ID. */
 export type Subject = {
@@ -15,6 +16,8 @@ export type Subject = {
 export type BackedUpCluster = Subject & {
   /** Its most recent backup. */
   readonly path: string | undefined;
+  /** The rows in that backup. */
+  readonly counted?: CountedRows | undefined;
   readonly firstMs: number;
   readonly lastMs: number;
   /** When a snapshot was last read from a running server, or 0. An emergency copy or a growing file can outlast the quorum. */
@@ -57,11 +60,13 @@ export function summarize(
   // The copy of a member's file is made without identifying its cluster, so it cannot settle a doubt.
   const identified = hasDoubt ? entries.filter(({ kind }) => kind !== "emergency") : entries;
   const verified = identified.filter(isVerified);
+  const best = verified[0] ?? entries[0];
   return {
     clusterId,
     globalRow: entries.find(({ globalRow }) => globalRow !== undefined)?.globalRow,
     index: entries[0]?.index,
-    path: (verified[0] ?? entries[0])?.path,
+    path: best?.path,
+    counted: best && countedRowsOf(best),
     firstMs,
     lastMs: dated.reduce((last, { endMs }) => Math.max(last, endMs), firstMs),
     lastSnapshotMs: snapshots.reduce((last, { startMs }) => Math.max(last, startMs), 0),

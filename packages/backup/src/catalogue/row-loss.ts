@@ -33,6 +33,19 @@ export function findRowLoss(
   later: CountedRows,
   logEntries: number | undefined,
 ): RowLoss | undefined {
+  const loss = compareCounts(database, earlier, later, logEntries);
+  const [before, now] = [clientRowsIn(earlier), clientRowsIn(later)];
+  if (loss === undefined || database !== DATABASE_NAMES.nb || before === 0) return loss;
+  // The question of a recovery counts only the rows of clients, and can appear beside this loss.
+  return { ...loss, drops: loss.drops.map((drop) => (drop.table === undefined ? { before, now } : drop)) };
+}
+
+function compareCounts(
+  database: string,
+  earlier: CountedRows,
+  later: CountedRows,
+  logEntries: number | undefined,
+): RowLoss | undefined {
   const [had, has] = [withoutKeyRows(earlier), withoutKeyRows(later)];
   const all = { before: totalRows({ rows: had }), now: totalRows({ rows: has }) };
   const hasLostAll = all.before > 0 && all.now === 0;
@@ -64,7 +77,12 @@ export function findRowLoss(
 
 /** Returns false for a Northbound that has only the rows which start scripts and ovn-northd create. */
 export function hasClientRows(database: string, counted: CountedRows): boolean {
-  return database !== DATABASE_NAMES.nb || clientRows("nb", withoutKeyRows(counted)) > 0;
+  return database !== DATABASE_NAMES.nb || clientRowsIn(counted) > 0;
+}
+
+/** Returns how many rows clients have stored in a Northbound. */
+export function clientRowsIn(counted: CountedRows): number {
+  return clientRows("nb", withoutKeyRows(counted));
 }
 
 /** Returns whether the size of a table can show a loss. */

@@ -16,11 +16,16 @@ const ADVICE = `The order is by lost rows only, so check their names. Later writ
 data are lost too. No file is deleted, and \`ovnha undelete\` can copy rows back.
 `;
 
+const UNDELETE_FIRST = `If a client deleted the rows, try \`ovnha undelete\` before any answer below,
+because only it keeps all later writes. To get its exact command, run:
+`;
+
 /** Prints the sides, and then the numbered answers. `commandFor` returns the command line that gives an answer. */
 export function printChoice(
   terminal: Terminal,
-  { database, cause, answers }: DataChoice,
+  { database, cause, mayUndelete, answers }: DataChoice,
   commandFor: (answer: DataAnswer) => string,
+  doctorCommand: string,
 ): void {
   const { bold } = colours(terminal);
   const letters = new Map(answers.map(({ keep: [name = ""] }, at) => [name, String.fromCodePoint(65 + at)]));
@@ -31,6 +36,7 @@ export function printChoice(
     print(terminal, `  ${bold(letterOf(answer.keep[0]))}  ${visibleLine(place)}\n     ${factsOf(answer)}\n`);
   }
   terminal.out("\n");
+  if (mayUndelete === true) print(terminal, `${UNDELETE_FIRST}     ${doctorCommand}\n`);
   for (const [at, answer] of answers.entries()) {
     print(terminal, `${bold(`${at + 1}. Keep ${letterOf(answer.keep[0])}.`)} ${lossOf(answer, letterOf)}\n`);
     terminal.out(`     ${commandFor(answer)}\n`);

@@ -1,7 +1,7 @@
 /** What `ovnha recover` prints before its question and at its end. */
 import { existsSync } from "node:fs";
 import type { Site } from "@ovnha/cluster";
-import type { Examination, PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
+import type { DataAnswer, Examination, PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
 import { asideName, isHalfDone, rehearsalText } from "@ovnha/operations/internal";
 import { completeCommands, renderRemedy } from "../report/advice.ts";
 import { type Notice, printNotices } from "../report/notices.ts";
@@ -42,7 +42,7 @@ const DATABASE_CAUSES: readonly Examined["notices"][number]["code"][] = [
  */
 function faultLines(plan: RecoveryPlan, { causes, notices }: Examined): { causes: string[]; others: string[] } {
   const hasDatabaseFault = [...plan.problems, ...plan.questions.map(({ text }) => text)].some((line) =>
-    /^\[[ns]b\]/.test(line),
+    /^\[[ns]b\b/.test(line),
   );
   const findings = causes
     .filter(({ finding }) => finding.severity !== "info" && finding.code !== "local-tls-unusable")
@@ -177,7 +177,8 @@ export function printOpenQuestions(
   // An answer is about both databases.
   const { db: _db, ...wholeSite } = flags;
   const confirmed = flags.yes === true ? " --yes" : "";
-  printChoice(terminal, choice, ({ keep }) => commandOf({ ...wholeSite, keep }, []) + confirmed);
+  const commandFor = ({ keep }: DataAnswer): string => commandOf({ ...wholeSite, keep }, []) + confirmed;
+  printChoice(terminal, choice, commandFor, `ovnha doctor${siteArguments(flags)}`);
 }
 
 export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {

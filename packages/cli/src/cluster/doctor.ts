@@ -2,7 +2,7 @@
 import type { Verdict } from "@ovnha/cluster/core";
 import type { Site } from "@ovnha/cluster/internal/core";
 import { urgentRemedy, worstCauses } from "@ovnha/cluster/internal";
-import { outlineRecovery } from "@ovnha/operations/internal";
+import { outlineRecovery, symptomsOf } from "@ovnha/operations/internal";
 import {
   type AdvisedExamination,
   adviseNextStep,
@@ -98,7 +98,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   // During a fault or an operation, the last lines must be about that.
   const hasFault = notices.some(({ severity, code }) => severity !== "info" && !LACK_OF_PROTECTION.includes(code));
   const isServing = exitOfHealth(verdict.health) === EXIT.good && operations.length === 0;
-  const isCalm = isServing && !hasFault;
+  const isCalm = isServing && !hasFault && nextStep?.undelete === undefined;
   // A warning can last for months, and a broken service may be its cause, as for a silent keeper.
   const isUrgent = !isServing || notices.some(({ severity }) => severity === "critical");
   const protection = isUrgent ? undefined : await services.result(observation);
@@ -114,15 +114,15 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   };
   const rejected = notices.find(({ code }) => code === "pods-rejected");
   const next = recoveryStep(examined, flags);
-  const conclusion = conclude(
-    report,
-    next && rejected ? { ...next, text: AFTER_REJECTION } : (replacementStep(notices) ?? next),
-  );
+  const [undelete] = nextStep?.undelete === undefined ? [] : typedNotices([nextStep.undelete], flags);
+  const repair = next && rejected ? { ...next, text: AFTER_REJECTION } : (replacementStep(notices) ?? next);
+  const conclusion = conclude(report, undelete === undefined ? repair : stepOf(undelete));
   if (flags.json === true) {
-    const result = { health, observation, verdict, causes, recovery, nextStep, probes, contents, operations, notices };
+    const result = { health, observation, verdict, causes, recovery, probes, contents, operations, notices };
     const unprotected = isCalm ? typedUnprotected(protection?.unprotected ?? [], flags) : undefined;
     printJson(terminal, {
       ...result,
+      nextStep: nextStep && { ...nextStep, undelete },
       changes: examined.changes,
       logErrors,
       routineWarnings: examined.routineWarnings,
@@ -138,7 +138,9 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       printNotices(terminal, [rejected]);
       terminal.out("\n");
     }
-    const tasks = nextStep?.state === "refused" ? nextStep.tasks : [];
+    // Restoring the rows changes what a recovery would ask and lose.
+    const planned = undelete === undefined ? nextStep : undefined;
+    const tasks = planned?.state === "refused" ? planned.tasks : [];
     const endsWithRecovery = conclusion.headline === "What to do" && replacementStep(notices) === undefined;
     const { verdict: shown, risks } = endsWithRecovery ? shortenForRecovery(verdict, tasks) : { verdict, risks: [] };
     printStatus(terminal, observation, withSiteOptions(shown, flags));
@@ -149,7 +151,8 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       print(terminal, `${database}: data comparison between members: ${COMPARISONS[type]}\n`);
     const others = notices.filter((notice) => notice !== rejected);
     const shownOthers = noticesBefore({ ...report, notices: others }, conclusion);
-    printNotices(terminal, endsWithRecovery ? shownOthers.map(shortenNotice) : shownOthers);
+    const shorten = (notice: Notice): Notice => shortenNotice(notice, symptomsOf(report));
+    printNotices(terminal, endsWithRecovery ? shownOthers.map(shorten) : shownOthers);
     if (!isCalm) printUnchecked(terminal, site, examined, flags);
     if (!isCalm && protection !== undefined)
       printProtection(terminal, { ...protection, unprotected: [] }, notices, flags);
@@ -157,7 +160,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     if (outage !== undefined)
       printSummary(terminal, outage, {
         warnings: risks,
-        losses: endsWithRecovery ? (nextStep?.losses ?? []) : [],
+        losses: endsWithRecovery ? (planned?.losses ?? []) : [],
         remedy:
           conclusion.headline === "What to do" ? undefined : distantRemedy(withSiteOptions(verdict, flags), outage),
         hasTasks: tasks.length > 0,
@@ -212,7 +215,11 @@ function probeText(probe: Examination["probes"][number]): string {
 /** A recovery would try to bring back a master that is being replaced, so that notice has the last word. */
 function replacementStep(notices: readonly Notice[]): NextStep | undefined {
   const notice = notices.find(({ code, severity }) => code === "master-replacement" && severity !== "info");
-  return notice && { text: notice.remedy, commands: notice.command === "" ? [] : [notice.command] };
+  return notice && stepOf(notice);
+}
+
+function stepOf({ remedy, command }: Notice): NextStep {
+  return { text: remedy, commands: command === "" ? [] : [command] };
 }
 
 function recoveryStep({ nextStep, causes }: AdvisedExamination, flags: Flags): NextStep | undefined {

@@ -75,7 +75,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       }
       const snapshot = await takeSnapshot();
       const { health, observation, verdict, operations, notices, commands } = snapshot;
-      const conclusion = conclude(snapshot, { commands });
+      const conclusion = conclude(snapshot, commands.length === 0 ? undefined : { commands });
       end(conclusion.code);
       if (flags.json === true) return printJson(terminal, { health, observation, verdict, operations, notices });
       if (flags.html === true) return terminal.out((await import("../page/status-page.ts")).statusPage(snapshot));

@@ -3,6 +3,7 @@ import type { Finding, Health, Verdict } from "@ovnha/cluster/core";
 import { weightOf } from "@ovnha/cluster/internal/core";
 import { worstCauses } from "@ovnha/cluster/internal";
 import type { Examination, ProtectionPart, UnderWay } from "@ovnha/operations";
+import { hasLostData } from "@ovnha/operations/internal";
 import { type Notice, printNotices } from "./notices.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
@@ -45,7 +46,7 @@ export function doubtsOf({ verdict }: Report): Finding[] {
   return verdict.databases.flatMap(({ findings }) => findings).filter(({ remedy }) => remedy.kind !== "none");
 }
 
-/** Returns the exit code, and the words for the health. `next` counts only if a database is not well. */
+/** Returns the exit code, and the words for the health. `next` counts only if a database is not well, or lacks data. */
 export function conclude(report: Report, next?: NextStep): Conclusion {
   const conclusion = concludeHealth(report, next);
   // A mass deletion does not affect the health. The repair of a broken database must come before the rows are restored.
@@ -69,7 +70,7 @@ function concludeHealth(report: Report, next: NextStep | undefined): Conclusion 
       ? { ...end, headline: "The databases work", text: "review the log messages above." }
       : { ...end, headline: "Nothing is wrong" };
   }
-  if (next !== undefined && exitOfHealth(verdict.health) !== EXIT.good)
+  if (next !== undefined && (exitOfHealth(verdict.health) !== EXIT.good || lacksData(report)))
     return { ...end, headline: "What to do", ...next };
   const codes = [
     ...worstCauses(verdict)
@@ -79,6 +80,10 @@ function concludeHealth(report: Report, next: NextStep | undefined): Conclusion 
   ].map(({ code }) => code);
   const text = codes.length === 0 ? "see above." : `follow the advice above for ${[...new Set(codes)].join(", ")}.`;
   return { ...end, headline: health === "unknown" ? "The state is not known" : "Something is wrong", text };
+}
+
+function lacksData(report: Report): boolean {
+  return hasLostData(report) || report.notices.some(({ code, leadsTo }) => code === "mass-deletion" && leadsTo);
 }
 
 /** Other advice could work against an operation that has a claim. */

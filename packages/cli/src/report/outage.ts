@@ -19,8 +19,10 @@ const CAN_WAIT: readonly string[] = [
   ...["keeper-needs-person", "keeper-proposes", "keeper-silent"],
 ];
 
-/** Leaves out a notice's advice if it would only compete with the recovery. */
-export function shortenNotice(notice: Notice): Notice {
+/** Leaves out a notice's advice if it would only compete with the recovery. `symptoms` have no command of their own. */
+export function shortenNotice(notice: Notice, symptoms: readonly string[] = []): Notice {
+  // The remedy of a symptom can warn against a harmful action, so it stays.
+  if (symptoms.includes(notice.code)) return { ...notice, command: "" };
   return CAN_WAIT.includes(notice.code) ? { ...notice, remedy: "", command: "" } : notice;
 }
 

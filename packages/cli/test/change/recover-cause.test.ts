@@ -34,6 +34,7 @@ test.each(["offsite-lagging", "backup-stale", "northd-down", "keeper-silent", "c
   "%s is not the cause of a database's fault",
   (code) => {
     expect(causesIn(WIPED, [code])).toEqual([]);
+    expect(causesIn({ ...WIPED, problems: ["[nb, sb] data lost"] }, [code])).toEqual([]);
     expect(causesIn(WIPED, [code, "data-replaced"])).toEqual(["data-replaced"]);
     expect(causesIn(MEMBER_DOWN, [code], { "peer-down": "warning" })).toEqual(["peer-down"]);
   },

@@ -17,13 +17,17 @@ function answersFor(sides: number, count: number, examples: string[]): DataAnswe
   }));
 }
 
-function screenOf(answers: DataAnswer[], flags: Parameters<typeof printOpenQuestions>[3]): string[] {
+function screenOf(
+  answers: DataAnswer[],
+  flags: Parameters<typeof printOpenQuestions>[3],
+  mayUndelete = false,
+): string[] {
   const terminal = fakeTerminal({ isTerminal: true, columns: 80, environment: { NO_COLOR: "1" } });
   const blockers = [{ code: "SECOND_CLUSTER", text: "[nb] split", remedy: "run `ovnha recover --keep a`" }] as const;
   const plan = {
     blockers,
     questions: blockers,
-    choice: { database: "OVN_Northbound", cause: "several-clusters", answers },
+    choice: { database: "OVN_Northbound", cause: "several-clusters", answers, mayUndelete },
   };
   printSummary(terminal, plan as unknown as RecoveryPlan, { causes: [], notices: [] }, flags);
   printOpenQuestions(terminal, plan as unknown as RecoveryPlan, blockers, flags);
@@ -33,12 +37,18 @@ function screenOf(answers: DataAnswer[], flags: Parameters<typeof printOpenQuest
 test("two or three sides fit 24 lines of 80 columns", async () => {
   const names = fc.array(fc.string({ minLength: 1, maxLength: 100, unit: "binary-ascii" }), { maxLength: 5 });
   await fc.assert(
-    fc.property(fc.integer({ min: 2, max: 3 }), fc.nat(1_000_000), names, (sides, count, examples) => {
-      const rows = examples.map((name) => `Logical_Switch_Port ${name}`);
-      const lines = screenOf(answersFor(sides, count, rows), { site: "/etc/ovnha/site.yaml" });
-      expect(lines.length).toBeLessThanOrEqual(24);
-      expect(lines.filter((line) => line.length > 80 || /\p{Cc}/u.test(line))).toEqual([]);
-    }),
+    fc.property(
+      fc.integer({ min: 2, max: 3 }),
+      fc.nat(1_000_000),
+      names,
+      fc.boolean(),
+      (sides, count, examples, mayUndelete) => {
+        const rows = examples.map((name) => `Logical_Switch_Port ${name}`);
+        const lines = screenOf(answersFor(sides, count, rows), { site: "/etc/ovnha/site.yaml" }, mayUndelete);
+        expect(lines.length).toBeLessThanOrEqual(24);
+        expect(lines.filter((line) => line.length > 80 || /\p{Cc}/u.test(line))).toEqual([]);
+      },
+    ),
   );
 });
 

@@ -1,6 +1,7 @@
 /** The exit code, the last lines and the title of the page agree with all that is printed. */
 import { assess } from "@ovnha/cluster/core";
 import { diagnose } from "@ovnha/cluster/internal";
+import { symptomsOf } from "@ovnha/operations/internal";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
@@ -79,4 +80,14 @@ test.each(["info", "warning"] as const)("beside another %s, the last lines name 
     reportWith({ code: "backup-stale", severity }, { code: "mass-deletion", severity: "info" }),
   );
   expect(text).toContain("see mass-deletion above");
+});
+
+test("a database that looks healthy but has lost its data gets the next command, and that loss is the cause", () => {
+  const codes = ["data-replaced", "northd-stale"] as const;
+  const report = {
+    ...reportWith(...codes.map((code) => ({ code, severity: "critical" as const }))),
+    health: "critical" as const,
+  };
+  expect(conclude(report, { commands: ["ovnha recover"] }).commands).toEqual(["ovnha recover"]);
+  expect(symptomsOf(report)).toEqual(["northd-stale"]);
 });

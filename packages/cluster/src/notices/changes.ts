@@ -44,7 +44,8 @@ function describeDeletion(deletion: MassDeletion, database: string, duration: (m
   const counts = tables.map(({ table, deleted, before }) => `${table} ${deleted}${before ? ` of ${before}` : ""}`);
   const how = transactions === 1 ? "one transaction" : `${transactions} transactions in ${duration(untilMs - sinceMs)}`;
   const unknown = from === undefined ? ", without a comment" : ". The continuous backup does not record its comment";
-  const client = comment === undefined ? unknown : `, with the comment ${JSON.stringify(comment)}`;
+  const quoting = transactions === 1 ? "the comment" : "comments such as";
+  const client = comment === undefined ? unknown : `, with ${quoting} ${JSON.stringify(comment)}`;
   return `${total} ${database} rows were deleted ${periodText(sinceMs, untilMs)}. By table: ${counts.join(", ")}. The client used ${how}${client}.`;
 }
 

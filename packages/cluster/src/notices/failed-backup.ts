@@ -33,9 +33,10 @@ export const backupFailed: NoticeDefinition = {
       ...advised([
         "If a client deleted the rows by mistake, stop that client.",
         {
-          text: "Then restore them with {command}, and take a new backup.",
+          text: "Then restore them with {command}.",
           command: ovnha("undelete", "--since", "TIME", "--until", "TIME"),
         },
+        { text: "If the rows are back, run {command}.", command: TAKE },
         {
           text: "If they were deleted on purpose, run {command}.",
           command: ovnha("backup verify", shrunk.path, "--accept", "rows-lost"),

@@ -1,5 +1,5 @@
 /** Running clusters that may not continue the data in the site's backups. */
-import { advised, ovnha } from "../advice/advice.ts";
+import { advised, ovnha, type Sentences } from "../advice/advice.ts";
 import type { ClusterDoubt, NoticeDefinition } from "./types.ts";
 
 /** Returns a doubt as a clause, without a full stop. */
@@ -13,6 +13,16 @@ export function doubtCode({ answer, backupPath }: ClusterDoubt): "data-missing" 
   return answer === "no" ? "data-replaced" : "identity-unknown";
 }
 
+const RECOVER_OR_ACCEPT: Sentences = [
+  { text: "To get the earlier data back, run {command}.", command: ovnha("recover") },
+  { text: "If you reinstalled OVN on purpose, run {command}.", command: ovnha("accept") },
+];
+
+const OWN_PREFIX: Sentences = {
+  text: "If the backups are another site's, first give this site its own bucket prefix in the site file.",
+  needs: "site-file",
+};
+
 export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
   {
     code: "data-replaced",
@@ -20,21 +30,11 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
     title: "the running cluster does not continue the data in the site's backups",
     explanation:
       "Wiped members may have bootstrapped an empty cluster. It looks healthy, and controllers may have refilled a part of it. Its backups do not count as good.",
-    ...advised([
-      { text: "To get the earlier data back, run {command}.", command: ovnha("recover") },
-      {
-        text: "If you reinstalled OVN on purpose, run {command}.",
-        command: ovnha("accept"),
-      },
-      {
-        text: "If the backups are another site's, first give this site its own bucket prefix in the site file.",
-        needs: "site-file",
-      },
-    ]),
+    ...advised([RECOVER_OR_ACCEPT, OWN_PREFIX]),
     command: ["ovnha", "recover"],
     check({ doubts = [] }) {
       const doubt = doubts.find((each) => doubtCode(each) === "data-replaced");
-      return doubt && { text: `${doubtText(doubt)}.` };
+      return doubt && { text: `${doubtText(doubt)}.`, ...(doubt.hasBucket !== true && advised(RECOVER_OR_ACCEPT)) };
     },
   },
   {
@@ -42,10 +42,10 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
     severity: "critical",
     title: "the running database lacks data that its last good backup has",
     explanation:
-      "Most rows were deleted, or the members have returned to older files, as from disk snapshots. The database looks healthy. Its new backups do not count as good, and the last good one is kept.",
+      "Most rows were deleted, or the members have returned to older files, as from disk snapshots. The database looks healthy. Its new backups do not count as good, and the last good one is kept. If `ovnha doctor` also reports `mass-deletion`, first run the command of that notice, which restores the rows and keeps all later writes.",
     ...advised([
       { text: "To compare both sides and get the data back, run {command}.", command: ovnha("recover") },
-      { text: "If the change was intended, run {command}.", command: ovnha("accept") },
+      { text: "If the change was intended, or the rows are back, run {command}.", command: ovnha("accept") },
     ]),
     command: ["ovnha", "recover"],
     check({ doubts = [], verdict }) {

@@ -9,6 +9,7 @@ import { IDENTITY_NOTICES } from "./identity.ts";
 import { KUBERNETES_NOTICES } from "./kubernetes.ts";
 import { planUnfinished } from "./leftovers.ts";
 import { LIMIT_NOTICES } from "./limits.ts";
+import { withLossCause } from "./losses.ts";
 import { MASTER_NOTICES } from "./masters.ts";
 import { NORTHD_NOTICES } from "./northd.ts";
 import { NORTHD_RISKS } from "./northd-risks.ts";
@@ -91,5 +92,5 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   // a missing backup can last for months, so it must not hide why the gate is shut.
   const isCalm = HEALTHY.includes(facts.verdict.health) && current.every(({ severity }) => severity !== "critical");
   const ofRestarts = found(RESTART_NOTICES, facts).filter(({ severity }) => isCalm || severity !== "info");
-  return worstFirst([...current, ...ofRestarts]);
+  return worstFirst(withLossCause([...current, ...ofRestarts], facts));
 }

@@ -109,6 +109,8 @@ type Guidance = Pick<NoticeDefinition, "severity" | "remedy" | "advice" | "comma
 type Relations = Pick<NoticeDefinition, "isRecoverable" | "explains" | "excludes"> & {
   /** Limits `explains` to the findings of this database. */
   readonly database?: string | undefined;
+  /** The reported findings and notices that follow from this one. Its command comes before their remedies. */
+  readonly leadsTo?: readonly (FindingCode | NoticeCode)[] | undefined;
 };
 
 /** What plans have left, while no operation runs. */
@@ -137,10 +139,14 @@ export type ClusterDoubt = {
   readonly answer: "no" | "unknown";
   /** It is the site's cluster, but lacks data that the backup at this path has. */
   readonly backupPath?: string | undefined;
+  /** That data is missing because rows were deleted, and not because of a rollback or a replacement. */
+  readonly isEmptied?: boolean | undefined;
   /** The rest of a sentence that begins with the cluster. */
   readonly reason: string;
   /** The cluster that the backups show to be the site's. */
   readonly originalId?: string | undefined;
+  /** The site has an off-site copy. */
+  readonly hasBucket?: boolean | undefined;
   /** The bucket could not be read. */
   readonly isUnread: boolean;
   /** This machine has no keys for the bucket. */

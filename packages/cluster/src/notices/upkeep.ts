@@ -103,7 +103,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "the last backup has fewer than half as many rows as an earlier one",
     explanation: `The cluster may have lost data. The comparison covers the backups of the last ${SHRANK_DAYS} days, and ignores learned caches such as MAC_Binding.`,
     remedy:
-      "If the rows were deleted on purpose, no action is needed. Otherwise copy the older backups to a safe place before rotation deletes them.",
+      "If the rows were deleted on purpose, no action is needed. Otherwise copy the older backups to a safe place before rotation deletes them. Once the rows are back, take a new backup.",
     command: ["ovnha", "backup", "list"],
     alerts: { OvnBackupShrank: [`[${SHRANK_DAYS}d]) / 2`, `>= ${SHRANK_ROWS_LEAST}`] },
     check: ({ backups = [], observation: { endedMs } }) =>

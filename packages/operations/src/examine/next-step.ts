@@ -22,6 +22,15 @@ export interface NextStep {
   readonly losses: readonly string[];
   /** What only an operator can repair or decide. If the state is `ready`, these remain after the recovery. */
   readonly tasks: readonly PlanFinding[];
+  /** The `mass-deletion` notice, if that deletion explains a loss. Its command keeps later writes, so it comes before all of the above. */
+  readonly undelete?: FoundNotice | undefined;
+}
+
+/** Returns the next step with the command that restores deleted rows, if their loss is one of the problems. */
+export function withUndelete(step: NextStep | undefined, notices: readonly FoundNotice[]): NextStep | undefined {
+  const undelete = notices.find(({ code, leadsTo }) => code === "mass-deletion" && leadsTo !== undefined);
+  if (undelete === undefined) return step;
+  return { state: "nothing", prerequisites: [], actions: [], losses: [], tasks: [], ...step, undelete };
 }
 
 const START_OBSTACLES = ["file-locked", "file-forbidden", "crash-loop", "server-crashed"] as const;

@@ -31,18 +31,36 @@ export interface OutageFacts {
   readonly nextStep?: NextStep | undefined;
 }
 
+type Diagnosed = { readonly verdict: Verdict; readonly notices: readonly Pick<FoundNotice, "code" | "leadsTo">[] };
+
 /** Returns whether the site is down in some way, or needs a recovery. */
 export function isOutage(facts: OutageFacts): boolean {
   const { verdict, nextStep } = facts;
   const needsRecovery = verdict.health !== "ok" && nextStep !== undefined && nextStep.state !== "nothing";
   const isDown = (each: DatabaseVerdict): boolean =>
     each.health === "critical" || each.isStopped === true || has(each, "no-working-relay");
-  return needsRecovery || verdict.databases.some(isDown) || criticalNotices(facts).length > 0;
+  return needsRecovery || verdict.databases.some(isDown) || causingNotices(facts).length > 0;
+}
+
+/** Returns whether a database has lost data. It may look healthy, because only its backups can show that. */
+export function hasLostData({ verdict, notices }: Diagnosed): boolean {
+  return (
+    verdict.databases.some((each) => has(each, "content-lost")) ||
+    notices.some(({ code }) => code === "data-replaced" || code === "data-missing")
+  );
+}
+
+/** Returns the codes that follow from another reported fault. ovn-northd is right to reject a database that has lost its data. */
+export function symptomsOf(facts: Diagnosed): string[] {
+  return [...facts.notices.flatMap(({ leadsTo = [] }) => leadsTo), ...(hasLostData(facts) ? ["northd-stale"] : [])];
 }
 
 /** Returns the confirmed causes, the worst first. A cause that several databases share is listed once. */
 export function outageCauses(facts: OutageFacts): OutageCause[] {
-  const confirmed = worstCauses(facts.verdict).filter(({ weight }) => weight !== "info");
+  const symptoms = symptomsOf(facts);
+  const confirmed = worstCauses(facts.verdict).filter(
+    ({ finding, weight }) => weight !== "info" && !symptoms.includes(finding.code),
+  );
   const causes = confirmed.some(isCostly) ? confirmed.filter(isCostly) : confirmed;
   const merged = new Map<string, OutageCause>();
   for (const { finding, consequences, weight } of causes) {
@@ -59,13 +77,18 @@ export function outageCauses(facts: OutageFacts): OutageCause[] {
     });
   }
   const hasExpired = causes.some(({ finding }) => finding.code === "certificate-expired");
-  const others = criticalNotices(facts).filter(({ code }) => !(hasExpired && code === "certificate-expires"));
+  const others = causingNotices(facts).filter(
+    ({ code }) => !(hasExpired && code === "certificate-expires") && !symptoms.includes(code),
+  );
   const notices = others.map(({ code }): OutageCause => {
     const title = NOTICES.find((notice) => notice.code === code)?.title ?? code;
     return { code, title, databases: [], members: [] };
   });
   // Of all faults, only an erased Southbound is known to have stopped workload traffic.
-  const first = notices.filter(({ code }) => code === "southbound-erased" || causes[0]?.weight !== "critical");
+  // A mass deletion is first too, because the next command is about it.
+  const first = notices.filter(
+    ({ code }) => code === "southbound-erased" || code === "mass-deletion" || causes[0]?.weight !== "critical",
+  );
   return [...first, ...merged.values(), ...notices.filter((notice) => !first.includes(notice))];
 }
 
@@ -90,7 +113,10 @@ function has({ findings }: DatabaseVerdict, ...codes: readonly string[]): boolea
   return findings.some((finding) => codes.includes(finding.code) && weightOf(finding) !== "info");
 }
 
-/** The keeper's request for help follows from another fault. */
-function criticalNotices({ notices }: OutageFacts): FoundNotice[] {
-  return notices.filter(({ code, severity }) => severity === "critical" && code !== "keeper-needs-person");
+/** Returns the critical notices, and those that lead to another fault. The keeper's request for help is never a cause. */
+function causingNotices({ notices }: OutageFacts): FoundNotice[] {
+  return notices.filter(
+    ({ code, severity, leadsTo }) =>
+      (severity === "critical" || leadsTo !== undefined) && code !== "keeper-needs-person",
+  );
 }

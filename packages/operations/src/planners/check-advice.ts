@@ -27,7 +27,7 @@ export type AdviceFacts = {
   readonly observation: Observation;
   readonly history: History | undefined;
   /** The answer of the recovery planner. Without it, `ovnha recover` is not checked. */
-  readonly nextStep?: { readonly state: string } | undefined;
+  readonly nextStep?: { readonly state: string; readonly undelete?: unknown } | undefined;
   /** The answer of the planner of `ovnha convert`, which has to read the installed schemas. */
   readonly conversionBlockers?: readonly Refusal[] | undefined;
 
@@ -37,8 +37,9 @@ export type AdviceFacts = {
 
 const PLACEHOLDER_OR_OPTION = /^(?:[A-Z]+$|--)/;
 const INSTEAD_OF_RECOVERY: Partial<Record<string, string>> = {
-  refused: "A recovery needs manual action first.",
+  refused: 'Before a recovery, resolve the problems under "Needs manual action" below.',
   nothing: "A recovery would change nothing now.",
+  undelete: "First restore the deleted rows with the command at the end of this report.",
 };
 
 /** Returns a plan's manual tasks with the planner's reason in place of each refused command. */
@@ -67,7 +68,7 @@ export function checkCommand(
   if (args.some((word) => PLACEHOLDER_OR_OPTION.test(word))) return undefined;
   switch (name) {
     case "recover": {
-      const text = nextStep && INSTEAD_OF_RECOVERY[nextStep.state];
+      const text = nextStep && INSTEAD_OF_RECOVERY[nextStep.undelete === undefined ? nextStep.state : "undelete"];
       return text && { text, insteadOf: { name, args } };
     }
     case "restart": {

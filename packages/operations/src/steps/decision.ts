@@ -101,6 +101,8 @@ export type DataChoice = {
   readonly database: string;
   /** `data-lost`: all sides are of one cluster, which was rolled back or emptied. */
   readonly cause: "data-lost" | "several-clusters";
+  /** The missing rows may have been deleted from the running cluster. Unlike any answer, `undelete` would keep all later writes. */
+  readonly mayUndelete?: boolean | undefined;
   /** The one that loses least is first. */
   readonly answers: readonly DataAnswer[];
 };

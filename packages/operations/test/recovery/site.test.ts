@@ -63,9 +63,12 @@ describe("a cluster that was born from wiped disks", () => {
       rivals(9, { totalRows: 1_572, began: "with rows" }),
     );
     const { comparison = [], losses } = plan(survey, { accept: ["SECOND_CLUSTER"] });
-    const texts = [comparison.at(-1), plan(survey).questions[0]?.text, losses.join()];
-    expect(texts).toEqual(Array(3).fill(expect.stringContaining(" 1572 ")));
-    expect(losses.join()).not.toContain(" 9 rows of");
+    const lastOf = (lines: readonly string[], key: string) => lines.findLast((line) => line.startsWith(`[${key}]`));
+    const north = [lastOf(comparison, "nb"), plan(survey).questions[0]?.text, lastOf(losses, "nb")];
+    expect(north).toEqual(Array(3).fill(expect.stringContaining(" 9 ")));
+    // Clients store few of Southbound's rows, so all of them count.
+    const south = [lastOf(comparison, "sb"), lastOf(losses, "sb")];
+    expect(south).toEqual(Array(2).fill(expect.stringContaining(" 1572 ")));
   });
 
   it.each([CLUSTER, OTHER, undefined])("does not replace a young site that it has outgrown (known: %s)", (known) => {

@@ -16,13 +16,26 @@ export type Reply = {
   readonly conditional?: readonly string[] | undefined;
 };
 
-const CHANGING = ["recover", "restart", "replace", "join", "leave", "kick", "timer", "convert", "restore", "drill"];
+const CHANGING = [
+  "recover",
+  "restart",
+  "replace",
+  "join",
+  "leave",
+  "kick",
+  "timer",
+  "convert",
+  "restore",
+  "drill",
+  "undelete",
+];
 const CONCLUSION = /^(?:What to do:|Needs manual action|Something is wrong;|The state is not known;|ovnha: )/m;
 const REFERS_TO_FINDINGS = /advice (?:above|under)|see above/;
 /** The remedy of a finding, or a notice with its command. */
 const REMEDY = /^ +→ .*|^(?:critical|warning) .*(?:\nCommand:\n.*)?/gm;
 const RUNNING_STEP = /^\s*\[\s*\d+\/\d+\]/m;
 const CHANGING_STEP = /^\s*\[\s*\d+\/\d+\] (?!Wait|Verify)/m;
+const RESTORED_ROWS = /^Done: \d+ rows? restored/m;
 const STOPPED = /^Stopped at /m;
 const PLACEHOLDER = /^[A-Z]+$/;
 
@@ -38,7 +51,7 @@ export function readReply({ code, output }: { readonly code: number | undefined;
   const candidates = [commandUnder("What to do|Run instead"), ...quoted, commandUnder("Command:")];
   return {
     isSuccess: code === 0,
-    hasActed: (STOPPED.test(output) ? CHANGING_STEP : RUNNING_STEP).test(output),
+    hasActed: (STOPPED.test(output) ? CHANGING_STEP : RUNNING_STEP).test(output) || RESTORED_ROWS.test(output),
     text,
     command: candidates.find((args) => args !== undefined && isRepair(args) && `${args}` !== `${afterwards}`),
     afterwards,

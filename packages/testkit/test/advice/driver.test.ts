@@ -48,6 +48,15 @@ it.each<[string, Exchange[]]>([
       ["restart m2 --yes", 0, ACTS[2]],
     ],
   ],
+  [
+    "an undelete, and then a recovery",
+    [
+      ["doctor", 2, "What to do: stop the client. Afterwards, run `ovnha doctor`.\n  ovnha undelete --client gc\n"],
+      ["undelete --client gc --yes", 0, "Done: 361 rows restored and verified.\n"],
+      ADVISES,
+      ACTS,
+    ],
+  ],
   ["a condition that is true", [offers("--stopped m3"), ["recover --stopped m3 --yes", 0, ACTS[2]]]],
 ])("follows %s", async (_name, script) => {
   expect(await play(script, true)).toEqual({ done: [], kinds: [] });

@@ -7,7 +7,15 @@ import { planConversion } from "../../convert/edge/plan.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";
 import { outlineRecovery } from "../../planners/recover/plan.ts";
 import { withFileFindings } from "../file-findings.ts";
-import { choresOf, mayNeedRecovery, type NextStep, plannedStep, refusedStep, unplannedStep } from "../next-step.ts";
+import {
+  choresOf,
+  mayNeedRecovery,
+  type NextStep,
+  plannedStep,
+  refusedStep,
+  unplannedStep,
+  withUndelete,
+} from "../next-step.ts";
 import { checkRemedies } from "../remedies.ts";
 import type { Examination } from "./examination.ts";
 import { prepareRecovery } from "./prepare-recovery.ts";
@@ -27,7 +35,7 @@ export type AdviseOptions = Pick<RecoveryRequest, "env" | "variationsMax" | "sig
 };
 
 export interface AdvisedExamination extends Examination {
-  /** Undefined if no problem calls for a recovery, or if an operation is in progress. */
+  /** Undefined if no problem calls for a recovery or an undelete, or if an operation is in progress. */
   readonly nextStep?: NextStep | undefined;
 }
 
@@ -43,11 +51,12 @@ export async function adviseNextStep(
   const { observation, before: history, operations } = examination;
   if (operations.length > 0) return examination;
   const { step: planned, verdict = examination.verdict } = await findNextStep(site, examination, options);
-  const nextStep = planned && {
+  const recovery = planned && {
     ...planned,
     chores: choresOf(site, examination.verdict),
     tasks: checkTasks(planned.tasks, { site, observation, history }),
   };
+  const nextStep = withUndelete(recovery, examination.notices);
   const conversionBlockers = await checkConversion(site, examination, options);
   const facts = { site, observation, history, nextStep, conversionBlockers };
   const remedies = checkRemedies({ verdict, notices: examination.notices }, facts);

@@ -1,12 +1,14 @@
 /** Compares the running clusters with the site's backups, and remembers those that were confirmed. */
 import { existsSync } from "node:fs";
 import {
+  clientRowsIn,
   describeDoubt,
   hasBucketKeys,
   hasNamedRowsOf,
   type Identity,
   identifyCluster,
   readContinuity,
+  readFromServers,
   type ServedData,
   siteBucket,
 } from "@ovnha/backup/internal";
@@ -94,7 +96,7 @@ export async function findClusterDoubts(
     const doubt =
       identity === undefined || identity.answer === "yes"
         ? await findLoss(site, offsite, { ...cluster, isChosen }, options)
-        : doubtOf(cluster, identity, hasBucketKeys(offsite, options.env));
+        : await doubtOf(site, offsite, cluster, identity, options);
     // An earlier confirmation no longer holds. Without the bucket, a new one is only as good as a quick one.
     if (doubt !== undefined) await remember(cluster, {});
     else if (identity !== undefined)
@@ -119,16 +121,38 @@ function standaloneDatabases({ databases }: Observation): string[] {
   );
 }
 
-function doubtOf({ database, clusterId }: WorkingCluster, identity: Identity, hasKeys: boolean): ClusterDoubt {
+async function doubtOf(
+  site: Site,
+  offsite: string | undefined,
+  cluster: WorkingCluster,
+  identity: Identity,
+  { env, signal }: IdentityOptions,
+): Promise<ClusterDoubt> {
+  const { database, clusterId } = cluster;
   return {
     database,
     clusterId,
     answer: identity.answer === "no" ? "no" : "unknown",
-    reason: describeDoubt(identity),
+    reason: `${await emptinessOf(site, cluster, identity, signal)}${describeDoubt(identity)}`,
     originalId: identity.original?.clusterId,
+    hasBucket: offsite !== undefined,
     isUnread: identity.unread !== undefined,
-    lacksKeys: identity.evidence === "unread" && !hasKeys,
+    lacksKeys: identity.evidence === "unread" && !hasBucketKeys(offsite, env),
   };
+}
+
+/** Returns the start of a doubt's reason if an empty Northbound has replaced one with rows. */
+async function emptinessOf(
+  site: Site,
+  { key, database, clusterId }: WorkingCluster,
+  { answer, original }: Identity,
+  signal: AbortSignal | undefined,
+): Promise<string> {
+  const before = key === "nb" && answer === "no" && original?.counted ? clientRowsIn(original.counted) : 0;
+  if (before === 0) return "";
+  const request = { database, clusterId, transactions: [], countsRows: true, site, signal };
+  const { counted } = (await readFromServers(site, request)) ?? {};
+  return counted && clientRowsIn(counted) === 0 ? `is empty (0 rows, down from ${before}), and ` : "";
 }
 
 async function identify(
@@ -180,8 +204,9 @@ async function findLoss(
     },
   );
   if (continuity.answer !== "no") return undefined;
-  const { reason, backup } = continuity;
-  return { database, clusterId, answer: "no", reason, backupPath: backup.path, isUnread: false };
+  const { reason, backup, kind } = continuity;
+  const isEmptied = kind === "emptied";
+  return { database, clusterId, answer: "no", reason, backupPath: backup.path, isEmptied, isUnread: false };
 }
 
 function fileOf({ key }: WorkingCluster): string {

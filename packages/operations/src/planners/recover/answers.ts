@@ -13,6 +13,7 @@ import {
 } from "../../steps/decision.ts";
 import { clustersOf, hasLeader } from "../../survey/clusters.ts";
 import { savedFiles } from "../../survey/file-evidence.ts";
+import { rollbackOf } from "../../survey/lost-entries.ts";
 import { SMALL_PART } from "../../survey/permission.ts";
 import { namesOf } from "../../survey/server.ts";
 import { membersAhead, otherBranchOf, type Side, sidesOf } from "../../survey/sides.ts";
@@ -47,7 +48,12 @@ export function withAnswers(situations: readonly Diagnosis[], decisions: readonl
     .map((side, _at, all) => answerFor(asked, side, all, needsPartner ? partnerOf(side, south, partners) : undefined))
     .sort((a, b) => a.lostRows - b.lostRows || (b.lastWriteMs ?? 0) - (a.lastWriteMs ?? 0));
   const isOneCluster = new Set(sides[askedAt]?.map(({ kept }) => kept.clusterId)).size === 1;
-  const choice = { database: asked.database, cause: isOneCluster ? "data-lost" : "several-clusters", answers } as const;
+  const choice: DataChoice = {
+    database: asked.database,
+    cause: isOneCluster ? "data-lost" : "several-clusters",
+    ...(isOneCluster && mayHaveDeletedRows(asked, answers) && { mayUndelete: true }),
+    answers,
+  };
   return decisions.map((decision, at) => {
     if (at < askedAt) return decision;
     const questions = decision.outcome.questions.map((one) => (one.rivals ? withRemedy(one, choice) : one));
@@ -56,6 +62,16 @@ export function withAnswers(situations: readonly Diagnosis[], decisions: readonl
       ? { ...decision, outcome, sides: sides[at], report: { ...decision.report, choice } }
       : { ...decision, outcome, sides: partners };
   });
+}
+
+/** Returns whether a working Northbound lacks rows of another side, although it was neither rolled back nor replaced. */
+function mayHaveDeletedRows(situation: Situation, answers: readonly DataAnswer[]): boolean {
+  const { key, leader, clusterId, options } = situation;
+  if (key !== "nb" || leader === undefined || rollbackOf(situation) !== undefined) return false;
+  const continuity = options.continuity?.[key];
+  if (continuity?.answer === "no" && continuity.kind !== "emptied") return false;
+  const running = answers.find(({ keep: [name] }) => name === clusterId?.slice(0, 8));
+  return running?.losses.some(({ count }) => count !== 0) === true;
 }
 
 /** Returns the word that `--keep` takes for a side. */

@@ -1,7 +1,7 @@
 /** Creates a new cluster from the newest data, if too few usable files are left for a quorum. See ovsdb(7). */
 import { plural } from "@ovnha/client/util/plural";
 import { requireStart } from "./member-repair.ts";
-import { HERE } from "@ovnha/cluster/internal/core";
+import { clientRows, HERE } from "@ovnha/cluster/internal/core";
 import { adviceOf, advised, joinSentences, recommends } from "@ovnha/cluster/internal";
 import { tooFewServers } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
@@ -218,7 +218,8 @@ function lossesOf(situation: Situation, source: Source, away: readonly { readonl
   if (isSavedFile(source) && source.kind === "schema") return emptyLosses(situation);
   if (isSavedFile(source) && source.isContinuous === true) return [continuousLoss(source, options)];
   if (isSavedFile(source) && source.kind === "backup") {
-    const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
+    const { rows: tables = {} } = source;
+    const rows = key === "nb" ? clientRows(key, tables) : Object.values(tables).reduce((sum, count) => sum + count, 0);
     return [`writes since ${timeText(source.takenMs)} (the backup has ${plural(rows, "row")})`];
   }
   if (!isSavedFile(source) && options.kept?.[key]?.source !== undefined)

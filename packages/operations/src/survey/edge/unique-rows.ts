@@ -55,5 +55,15 @@ export class RowComparer {
 /** Returns the names that the others lack. */
 export function difference(names: Names, others: Names): RowSample {
   const unique = [...names].filter((name) => !others.has(name)).sort();
-  return { count: unique.length, examples: unique.slice(0, EXAMPLES_MAX).map((name) => name.slice(0, 100)) };
+  return { count: unique.length, examples: examplesOf(unique).map((name) => name.slice(0, 100)) };
+}
+
+/** Chooses among sorted names. Rows with a name of their own come first, and their tables take turns. */
+function examplesOf(names: readonly string[]): string[] {
+  const { named = [], numbered = [] } = Object.groupBy(names, (name) =>
+    /^\w+ #\d+$/.test(name) ? "numbered" : "named",
+  );
+  const tables = [...Map.groupBy(named, (name) => name.slice(0, name.indexOf(" "))).values()];
+  const inTurns = Array.from({ length: EXAMPLES_MAX }, (_none, turn) => tables.flatMap((rows) => rows[turn] ?? []));
+  return [...inTurns.flat().slice(0, EXAMPLES_MAX).sort(), ...numbered.slice(0, EXAMPLES_MAX)].slice(0, EXAMPLES_MAX);
 }
