@@ -1,27 +1,51 @@
 /** Connects a mass deletion with the findings and notices that report its rows as lost. */
-import { adviceOf, advised, ovnha } from "../advice/advice.ts";
+import { adviceOf, advised, ovnha, type Sentences } from "../advice/advice.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import { weightOf } from "../verdict/to-findings.ts";
 import type { Finding } from "../verdict/types.ts";
 import type { FoundNotice, NoticeFacts } from "./types.ts";
 
-/** Returns the notices. If the latest mass deletion explains a reported loss, its notice has `leadsTo`. */
-export function withLossCause(notices: readonly FoundNotice[], facts: NoticeFacts): FoundNotice[] {
+type Losses = NonNullable<FoundNotice["leadsTo"]>;
+
+const AFTERWARDS: Sentences = { text: "Afterwards, run {command} again.", command: ovnha("doctor") };
+/** `recover` offers both the backup and the acceptance of the loss. */
+const OTHERWISE: Sentences = {
+  text: "If the deletion was intended, or the restore is refused, run {command} instead.",
+  command: ovnha("recover"),
+};
+
+const isNorth = ({ database }: { readonly database: string }): boolean => database === DATABASE_OF.nb;
+
+/**
+ * Returns the notices. If the mass deletions explain a reported loss of Northbound, their notice has `leadsTo`.
+ * `isCalm`: the databases are healthy, and no notice is critical.
+ */
+export function withLossCause(notices: readonly FoundNotice[], facts: NoticeFacts, isCalm: boolean): FoundNotice[] {
   return notices.map((notice) => {
-    const leadsTo = notice.code === "mass-deletion" && canUndelete(facts) ? explainedLosses(notices, facts) : [];
+    if (notice.code !== "mass-deletion" || !canUndelete(facts)) return notice;
+    const outages = explainedOutages(notices, facts);
+    // A failed backup is only a warning, so every other repair comes first.
+    const mayWarn = outages.length > 0 || isCalm;
+    const leadsTo = mayWarn ? [...outages, ...explainedWarnings(notices, facts)] : [];
     if (leadsTo.length === 0) return notice;
-    const afterwards = { text: "Afterwards, run {command} again.", command: ovnha("doctor") };
-    return { ...notice, leadsTo, ...advised([adviceOf(notice), afterwards]) };
+    return { ...notice, leadsTo, ...advised([adviceOf(notice), AFTERWARDS, outages.length > 0 ? OTHERWISE : ""]) };
   });
 }
 
-/** Northbound must commit, and must have lost nothing but deleted rows. A rollback or another cluster needs a recovery. */
-function canUndelete({ verdict, doubts = [] }: NoticeFacts): boolean {
-  const north = verdict.databases.find(({ database }) => database === DATABASE_OF.nb);
+/**
+ * Northbound must commit, and must have lost mainly the rows of these deletions. A rollback, another cluster or an earlier
+ * deletion that has left the logs needs a recovery.
+ */
+function canUndelete({ verdict, changes, doubts = [] }: NoticeFacts): boolean {
+  const north = verdict.databases.find(isNorth);
   if (north === undefined || north.health === "unknown") return false;
+  const tables = changes?.deletions?.flatMap((deletion) => deletion.tables) ?? [];
+  const found = tables.reduce((sum, { deleted }) => sum + deleted, 0);
   return (
     north.findings.every((finding) => weightOf(finding) !== "critical" || isEmptying(finding)) &&
-    doubts.every(({ database, answer, isEmptied }) => database !== DATABASE_OF.nb || answer !== "no" || isEmptied)
+    doubts
+      .filter(isNorth)
+      .every(({ answer, deletedRows }) => answer !== "no" || (deletedRows !== undefined && found * 2 >= deletedRows))
   );
 }
 
@@ -30,19 +54,25 @@ function isEmptying({ code, evidence }: Finding): boolean {
   return code === "content-lost" && evidence.at(-1)?.source === "memory";
 }
 
-function explainedLosses(notices: readonly FoundNotice[], facts: NoticeFacts): NonNullable<FoundNotice["leadsTo"]> {
-  const { verdict, changes, doubts = [], backups = [] } = facts;
+/** A good backup from after the deletion lacks those rows too, so a loss since that backup has another cause. */
+function isSinceBackup({ changes, backups = [] }: NoticeFacts): boolean {
+  return (changes?.deletions?.[0]?.selection.untilMs ?? 0) >= (backups.find(isNorth)?.last?.atMs ?? 0);
+}
+
+function explainedOutages(notices: readonly FoundNotice[], facts: NoticeFacts): Losses {
+  const { verdict, doubts = [] } = facts;
+  // ovn-northd carries a deletion over to Southbound.
   const lost = verdict.databases.flatMap(({ findings }) => findings).filter(({ code }) => code === "content-lost");
-  const north = backups.find(({ database }) => database === DATABASE_OF.nb);
-  // A good backup from after the deletion lacks those rows too, so a loss since that backup has another cause.
-  const isSinceBackup = (changes?.deletions?.[0]?.selection.untilMs ?? 0) >= (north?.last?.atMs ?? 0);
-  const isExplained: Partial<Record<FoundNotice["code"], boolean>> = {
-    "data-missing": isSinceBackup && doubts.some(({ isEmptied }) => isEmptied),
-    "backup-failed": isSinceBackup && backups.some(({ failed }) => failed?.losses.length),
-    "backup-shrank": !isSinceBackup,
-  };
-  return [
-    ...(lost.length > 0 && lost.every(isEmptying) ? (["content-lost"] as const) : []),
-    ...notices.filter(({ code, severity }) => severity !== "info" && isExplained[code]).map(({ code }) => code),
-  ];
+  const isLost = lost.some(isNorth) && lost.every(isEmptying);
+  const isMissing = isSinceBackup(facts) && doubts.some((doubt) => isNorth(doubt) && doubt.deletedRows !== undefined);
+  return [...(isLost ? (["content-lost"] as const) : []), ...(isMissing ? reported(notices, "data-missing") : [])];
+}
+
+function explainedWarnings(notices: readonly FoundNotice[], facts: NoticeFacts): Losses {
+  const hasShrunk = (facts.backups?.find(isNorth)?.failed?.losses.length ?? 0) > 0;
+  return hasShrunk && isSinceBackup(facts) ? reported(notices, "backup-failed") : [];
+}
+
+function reported(notices: readonly FoundNotice[], code: FoundNotice["code"]): Losses {
+  return notices.some((notice) => notice.code === code && notice.severity !== "info") ? [code] : [];
 }

@@ -92,5 +92,5 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   // a missing backup can last for months, so it must not hide why the gate is shut.
   const isCalm = HEALTHY.includes(facts.verdict.health) && current.every(({ severity }) => severity !== "critical");
   const ofRestarts = found(RESTART_NOTICES, facts).filter(({ severity }) => isCalm || severity !== "info");
-  return worstFirst(withLossCause([...current, ...ofRestarts], facts));
+  return worstFirst(withLossCause([...current, ...ofRestarts], facts, isCalm));
 }

@@ -139,8 +139,8 @@ export type ClusterDoubt = {
   readonly answer: "no" | "unknown";
   /** It is the site's cluster, but lacks data that the backup at this path has. */
   readonly backupPath?: string | undefined;
-  /** That data is missing because rows were deleted, and not because of a rollback or a replacement. */
-  readonly isEmptied?: boolean | undefined;
+  /** How many rows are missing, if they were deleted, and not lost in a rollback or a replacement. */
+  readonly deletedRows?: number | undefined;
   /** The rest of a sentence that begins with the cluster. */
   readonly reason: string;
   /** The cluster that the backups show to be the site's. */

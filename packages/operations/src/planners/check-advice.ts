@@ -39,7 +39,7 @@ const PLACEHOLDER_OR_OPTION = /^(?:[A-Z]+$|--)/;
 const INSTEAD_OF_RECOVERY: Partial<Record<string, string>> = {
   refused: 'Before a recovery, resolve the problems under "Needs manual action" below.',
   nothing: "A recovery would change nothing now.",
-  undelete: "First restore the deleted rows with the command at the end of this report.",
+  undelete: "First follow the advice at the end of this report, which can restore the deleted rows.",
 };
 
 /** Returns a plan's manual tasks with the planner's reason in place of each refused command. */

@@ -204,9 +204,9 @@ async function findLoss(
     },
   );
   if (continuity.answer !== "no") return undefined;
-  const { reason, backup, kind } = continuity;
-  const isEmptied = kind === "emptied";
-  return { database, clusterId, answer: "no", reason, backupPath: backup.path, isEmptied, isUnread: false };
+  const { reason, backup, kind, drops } = continuity;
+  const deletedRows = kind === "emptied" ? Math.max(0, ...drops.map(({ before, now }) => before - now)) : undefined;
+  return { database, clusterId, answer: "no", reason, backupPath: backup.path, deletedRows, isUnread: false };
 }
 
 function fileOf({ key }: WorkingCluster): string {
