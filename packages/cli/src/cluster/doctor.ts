@@ -110,6 +110,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     notices,
     lostProtection,
     logErrors,
+    isKeeperRepairing: outage?.keeper.state === "repairing",
     operations: completeRemedies(operations, flags),
   };
   const rejected = notices.find(({ code }) => code === "pods-rejected");

@@ -19,10 +19,17 @@ export type Report = {
   readonly lostProtection?: readonly ProtectionPart[] | undefined;
   /** Errors in the server logs that no finding explains. */
   readonly logErrors?: Examination["logErrors"];
+  /** A keeper has begun a repair, although its plan may not be among the `operations` yet. */
+  readonly isKeeperRepairing?: boolean | undefined;
 };
 
 /** What to do about the findings of the databases. */
 export type NextStep = { readonly text?: string | undefined; readonly commands: readonly string[] };
+
+const AWAIT_KEEPER: NextStep = {
+  text: "wait until the keeper has finished its repair, and then run doctor again.",
+  commands: [],
+};
 
 export type Conclusion = NextStep & {
   readonly code: number;
@@ -71,7 +78,7 @@ function concludeHealth(report: Report, next: NextStep | undefined): Conclusion 
       : { ...end, headline: "Nothing is wrong" };
   }
   if (next !== undefined && (exitOfHealth(verdict.health) !== EXIT.good || lacksData(report)))
-    return { ...end, headline: "What to do", ...next };
+    return { ...end, headline: "What to do", ...(report.isKeeperRepairing === true ? AWAIT_KEEPER : next) };
   const codes = [
     ...worstCauses(verdict)
       .flatMap(({ finding, consequences }) => [finding, ...consequences])

@@ -91,3 +91,11 @@ test("a database that looks healthy but has lost its data gets the next command,
   expect(conclude(report, { commands: ["ovnha recover"] }).commands).toEqual(["ovnha recover"]);
   expect(symptomsOf(report)).toEqual(["northd-stale"]);
 });
+
+test("the operator is not sent to a repair that the keeper is already making", () => {
+  const report = { ...reportWith({ code: "data-replaced", severity: "critical" }), health: "critical" as const };
+  expect(conclude({ ...report, isKeeperRepairing: true }, { commands: ["ovnha recover"] })).toMatchObject({
+    text: expect.stringContaining("wait until the keeper has finished"),
+    commands: [],
+  });
+});
