@@ -139,8 +139,8 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       printNotices(terminal, [rejected]);
       terminal.out("\n");
     }
-    // Restoring the rows changes what a recovery would ask and lose.
-    const planned = undelete === undefined ? nextStep : undefined;
+    // Restoring the rows, or the keeper's repair, changes what a recovery would ask and lose.
+    const planned = undelete === undefined && !report.isKeeperRepairing ? nextStep : undefined;
     const tasks = planned?.state === "refused" ? planned.tasks : [];
     const endsWithRecovery = conclusion.headline === "What to do" && replacementStep(notices) === undefined;
     const { verdict: shown, risks } = endsWithRecovery ? shortenForRecovery(verdict, tasks) : { verdict, risks: [] };

@@ -24,11 +24,17 @@ test.each<[string, string, Installation[]]>([
   ["not-running", "a keeper that has exited", [keeper({ ...DUE, hasExited: true })]],
   ["not-running", "a silent keeper", [keeper({ ...DUE, atMs: nowMs - 400_000 })]],
   ["unknown", "an old promise", [keeper({ ...DUE, atMs: nowMs - 120_000 })]],
+  ["unknown", "an old repair without a claim", [keeper({ state: "acting", atMs: nowMs - 120_000 })]],
   ["unknown", "a promise of a failed unit", [keeper(DUE, failing("stopped"))]],
   ["unknown", "unreadable files", [{ ...keeper(DUE), files: new Error("only root") }]],
   ["will-repair", "one able keeper of two", [keeper({ state: "stopped" }), keeper(DUE)]],
 ])("%s for %s", (state, _what, installations) => {
   expect(forecastKeeper({ installations, others: {} }).state).toBe(state);
+});
+
+test("a long repair counts while the members have its claim", () => {
+  const installations = [keeper({ state: "acting", atMs: nowMs - 600_000 })];
+  expect(forecastKeeper({ installations, others: {} }, true).state).toBe("repairing");
 });
 
 test("a host that could not be searched may have a keeper", () => {

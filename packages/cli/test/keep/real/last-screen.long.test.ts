@@ -1,10 +1,12 @@
 /** In an outage, the last screen of `doctor` has the cause, the risk, the keeper's forecast and one command. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readSite } from "@ovnha/cluster";
 import type { OutageSummary } from "@ovnha/operations";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";
+import { memoryOf } from "../../../src/site/memory.ts";
 import { parsed, runWith } from "../../support/terminal.ts";
 import { startKeeper } from "../support.ts";
 
@@ -58,5 +60,27 @@ describe.skipIf(realOvs() === "skip")("the last 24 lines", { timeout: 120_000 },
       expect(screen).toMatch(/^Cause .*^Risk .*^Keeper .*^What to do: /ms);
       expect(screen.match(/\bovnha \w+/g), screen).toEqual(["ovnha recover"]);
     }
+  });
+
+  test("a repair that the keeper has begun is awaited, but not if the keeper has died", async () => {
+    await using lab = await startLoopback();
+    const { environment } = lab;
+    const doctor = async () =>
+      (await runWith({ environment, variationsMax: 2 }, "doctor", "--site", lab.path)).out.trimEnd();
+    await doctor();
+    // Without a backup, the plan is refused, and would add its own tasks and commands.
+    await Promise.all(ALL.map((member) => fault(lab, "wiped", member)));
+    const memory = memoryOf(await readSite(lab.path), { environment });
+    const acting = { state: "acting", text: "restore", actionsToday: 1, actionsPerDay: 6 } as const;
+
+    await memory.recordDecision({ ...acting, atMs: Date.now() });
+    const awaited = await doctor();
+    expect(awaited).toMatch(/wait until the keeper has finished its repair, and then run doctor\s+again\.$/);
+    expect(awaited).not.toContain("Needs manual action");
+
+    await memory.recordDecision({ ...acting, atMs: Date.now() - 600_000 });
+    const abandoned = await doctor();
+    expect(abandoned).toContain("Needs manual action");
+    expect(abandoned).not.toContain("wait until the keeper");
   });
 });

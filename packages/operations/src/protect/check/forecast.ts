@@ -24,17 +24,21 @@ export interface KeeperForecast {
 
 const BEST_FIRST = ["repairing", "will-repair", "undecided", "unknown", "will-not", "not-running", "none"] as const;
 
-/** A keeper that was killed leaves its last decision behind, so a promise counts only for this long after it was made, in ms. */
+/**
+ * A keeper that was killed leaves its last decision behind, so a promise counts only for this long after it was made, in ms.
+ * So does a repair, unless the members have a claim for it.
+ */
 const PROMISE_MS = 90_000;
 
 /** Returns the forecast of the keeper that is most likely to act, because one is enough. */
-export function forecastKeeper({ installations, others }: FoundServices): KeeperForecast {
+export function forecastKeeper({ installations, others }: FoundServices, hasClaim = false): KeeperForecast {
   const unread: KeeperForecast[] = others.keeper === undefined ? [] : [{ state: "unknown", text: others.keeper.text }];
-  const all = [...installations.flatMap((installation) => forecastOf(installation) ?? []), ...unread];
+  const all = [...installations.flatMap((installation) => forecastOf(installation, hasClaim) ?? []), ...unread];
   return BEST_FIRST.flatMap((best) => all.filter(({ state }) => state === best))[0] ?? { state: "none" };
 }
 
-function forecastOf({ host, files, services: { keeper } }: Installation): KeeperForecast | undefined {
+function forecastOf({ host, files, services }: Installation, hasClaim: boolean): KeeperForecast | undefined {
+  const { keeper } = services;
   const decision = files instanceof Error ? undefined : files.decision;
   if (files instanceof Error || decision === undefined) {
     if (keeper?.state === "failing") return { state: "not-running", host, text: keeper.text };
@@ -49,8 +53,9 @@ function forecastOf({ host, files, services: { keeper } }: Installation): Keeper
   if (obstacle !== undefined) return { state: "will-not", ...seen, text: obstacle };
   // The unit may have failed since the decision.
   if (keeper?.state === "failing") return { state: "unknown", ...seen, text: keeper.text };
-  if (state === "acting") return { state: "repairing", ...seen, text };
-  if (seen.ageMs > PROMISE_MS) return { state: "unknown", ...seen };
+  const isRecent = seen.ageMs <= PROMISE_MS;
+  if (state === "acting" && (isRecent || hasClaim)) return { state: "repairing", ...seen, text };
+  if (!isRecent) return { state: "unknown", ...seen };
   if (dueMs === undefined) return { state: "undecided", ...seen, text: state === "idle" ? undefined : text };
   return { state: "will-repair", ...seen, dueMs, dueInMs: Math.max(0, dueMs - files.nowMs) };
 }

@@ -31,7 +31,7 @@ export async function summarizeOutage(
 ): Promise<OutageSummary | undefined> {
   if (!isOutage(examination)) return undefined;
   const limit = AbortSignal.any([AbortSignal.timeout(SEARCH_MS), ...(signal === undefined ? [] : [signal])]);
-  const keeper = await findKeeper(site, examination.observation, memory, limit).catch(
+  const keeper = await findKeeper(site, examination, memory, limit).catch(
     ({ message }: Error): KeeperForecast => ({ state: "unknown", text: message }),
   );
   if (signal?.aborted === true) throw new ClusterError("ABORTED", "the search for the keeper was interrupted");
@@ -40,7 +40,7 @@ export async function summarizeOutage(
 
 async function findKeeper(
   site: Site,
-  observation: Observation,
+  { observation, operations }: AdvisedExamination,
   memory: SiteMemory,
   signal: AbortSignal,
 ): Promise<KeeperForecast> {
@@ -54,6 +54,7 @@ async function findKeeper(
     setup.chart === undefined
       ? await findOnHosts(search, { ...setup, failures: setup.hasDecided ? [] : failures }, undefined)
       : await findOnKubernetes(search, setup.chart),
+    operations.length > 0,
   );
 }
 
