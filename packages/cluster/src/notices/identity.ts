@@ -42,7 +42,7 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
     severity: "critical",
     title: "the running database lacks data that its last good backup has",
     explanation:
-      "Most rows were deleted, or the members have returned to older files, as from disk snapshots. The database looks healthy. Its new backups do not count as good, and the last good one is kept. If `ovnha doctor` also reports `mass-deletion`, first run the command of that notice, which restores the rows and keeps all later writes.",
+      "Most rows were deleted, or the members have returned to older files, as from disk snapshots. The database looks healthy. Its new backups do not count as good, and the last good one is kept. If `ovnha doctor` ends with `ovnha undelete`, run that first: it restores the rows and keeps all later writes.",
     ...advised([
       { text: "To compare both sides and get the data back, run {command}.", command: ovnha("recover") },
       { text: "If the change was intended, or the rows are back, run {command}.", command: ovnha("accept") },
