@@ -3,6 +3,9 @@ import { connect, type Socket } from "node:net";
 
 export type RawJson = null | boolean | number | string | readonly RawJson[] | { readonly [member: string]: RawJson };
 
+/** Over TCP, a server sends this request after 5 s of silence, also while it works on a reply. */
+const INACTIVITY_PROBE = /^\{[^{}]*"method":"echo"[^{}]*\}/;
+
 /** Connects to `tcp:HOST:PORT` or `unix:PATH`, or to the TCP port of `ssl:HOST:PORT`. */
 export function dialRemote(remote: string): Socket {
   if (remote.startsWith("unix:")) return connect(remote.slice(5));
@@ -17,7 +20,7 @@ export function dialRemote(remote: string): Socket {
 export function rawRequest(remote: string, request: string, timeoutMs = 10_000): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = dialRemote(remote);
-    const chunks: Buffer[] = [];
+    let chunks: Buffer[] = [];
     const end = (error: Error | undefined, reply = ""): void => {
       clearTimeout(timer);
       socket.destroy();
@@ -32,7 +35,12 @@ export function rawRequest(remote: string, request: string, timeoutMs = 10_000):
       chunks.push(chunk);
       // A complete reply ends with a brace, and so do many incomplete ones.
       if (chunk[chunk.length - 1] !== 0x7d) return;
-      const reply = Buffer.concat(chunks).toString();
+      const received = Buffer.concat(chunks).toString();
+      const reply = received.replace(INACTIVITY_PROBE, "");
+      if (reply !== received) {
+        socket.write(JSON.stringify({ id: "echo", result: [], error: null }));
+        chunks = [Buffer.from(reply)];
+      }
       try {
         JSON.parse(reply);
       } catch {
