@@ -6,11 +6,14 @@
 import { spawnSync } from "node:child_process";
 import { findScenario, sweep } from "@ovnha/simulator";
 import { bundle } from "@ovnha/testkit/bundle";
+import { builtShipped, SHIPPED_MODULE } from "../packages/simulator/src/edge/shipped.ts";
 import { OVNHA, runChild } from "./support/programs.ts";
 import { median, type Row, verdict } from "./support/table.ts";
 
-/** It uses names that the built package does not export. */
-const CHILD = await bundle(new URL("children/simulate.mjs", import.meta.url));
+/** It uses names that the built package does not export. A bundle has no scenario files beside it, so it carries them. */
+const CHILD = await bundle(new URL("children/simulate.mjs", import.meta.url), "esm", async () => ({
+  plugins: [{ name: "scenarios", load: { filter: { id: SHIPPED_MODULE }, handler: builtShipped } }],
+}));
 const FIRST_ANSWER_ROUNDS = 7;
 
 const alone = (promise: string, ours: string, bar: string, isKept: boolean): Row => ({
