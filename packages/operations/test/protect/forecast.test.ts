@@ -32,9 +32,13 @@ test.each<[string, string, Installation[]]>([
   expect(forecastKeeper({ installations, others: {} }).state).toBe(state);
 });
 
-test("a long repair counts while the members have its claim", () => {
+test.each([
+  ["repairing", "running"],
+  ["unknown", "unfinished"],
+  ["unknown", "holding"],
+] as const)("%s for a long repair with a claim that is %s", (expected, state) => {
   const installations = [keeper({ state: "acting", atMs: nowMs - 600_000 })];
-  expect(forecastKeeper({ installations, others: {} }, true).state).toBe("repairing");
+  expect(forecastKeeper({ installations, others: {} }, [{ state }]).state).toBe(expected);
 });
 
 test("a host that could not be searched may have a keeper", () => {

@@ -1,5 +1,6 @@
 /** What the keeper will do about the present fault, according to its last decision. */
 import { isKeeperSilent } from "@ovnha/cluster/internal";
+import type { ClaimState } from "../../execute/lock/claim.ts";
 import { NOT_ALLOWED } from "../../keeper/authorize.ts";
 import type { FoundServices, Installation } from "./facts.ts";
 
@@ -26,18 +27,22 @@ const BEST_FIRST = ["repairing", "will-repair", "undecided", "unknown", "will-no
 
 /**
  * A keeper that was killed leaves its last decision behind, so a promise counts only for this long after it was made, in ms.
- * So does a repair, unless the members have a claim for it.
+ * So does a repair, unless a process still renews its claim.
  */
 const PROMISE_MS = 90_000;
 
 /** Returns the forecast of the keeper that is most likely to act, because one is enough. */
-export function forecastKeeper({ installations, others }: FoundServices, hasClaim = false): KeeperForecast {
+export function forecastKeeper(
+  { installations, others }: FoundServices,
+  claims: readonly { readonly state: ClaimState }[] = [],
+): KeeperForecast {
+  const isPlanRunning = claims.some(({ state }) => state === "running");
   const unread: KeeperForecast[] = others.keeper === undefined ? [] : [{ state: "unknown", text: others.keeper.text }];
-  const all = [...installations.flatMap((installation) => forecastOf(installation, hasClaim) ?? []), ...unread];
+  const all = [...installations.flatMap((installation) => forecastOf(installation, isPlanRunning) ?? []), ...unread];
   return BEST_FIRST.flatMap((best) => all.filter(({ state }) => state === best))[0] ?? { state: "none" };
 }
 
-function forecastOf({ host, files, services }: Installation, hasClaim: boolean): KeeperForecast | undefined {
+function forecastOf({ host, files, services }: Installation, isPlanRunning: boolean): KeeperForecast | undefined {
   const { keeper } = services;
   const decision = files instanceof Error ? undefined : files.decision;
   if (files instanceof Error || decision === undefined) {
@@ -54,7 +59,7 @@ function forecastOf({ host, files, services }: Installation, hasClaim: boolean):
   // The unit may have failed since the decision.
   if (keeper?.state === "failing") return { state: "unknown", ...seen, text: keeper.text };
   const isRecent = seen.ageMs <= PROMISE_MS;
-  if (state === "acting" && (isRecent || hasClaim)) return { state: "repairing", ...seen, text };
+  if (state === "acting" && (isRecent || isPlanRunning)) return { state: "repairing", ...seen, text };
   if (!isRecent) return { state: "unknown", ...seen };
   if (dueMs === undefined) return { state: "undecided", ...seen, text: state === "idle" ? undefined : text };
   return { state: "will-repair", ...seen, dueMs, dueInMs: Math.max(0, dueMs - files.nowMs) };

@@ -54,7 +54,7 @@ async function findKeeper(
     setup.chart === undefined
       ? await findOnHosts(search, { ...setup, failures: setup.hasDecided ? [] : failures }, undefined)
       : await findOnKubernetes(search, setup.chart),
-    operations.length > 0,
+    operations,
   );
 }
 
