@@ -4,7 +4,7 @@ import { connect, type Socket } from "node:net";
 export type RawJson = null | boolean | number | string | readonly RawJson[] | { readonly [member: string]: RawJson };
 
 /** Over TCP, a server sends this request after 5 s of silence, also while it works on a reply. */
-const INACTIVITY_PROBE = /^\{[^{}]*"method":"echo"[^{}]*\}/;
+const INACTIVITY_PROBE = /^\{[^{}]*"method":"echo"[^{}]*\}|\{[^{}]*"method":"echo"[^{}]*\}$/g;
 
 /** Connects to `tcp:HOST:PORT` or `unix:PATH`, or to the TCP port of `ssl:HOST:PORT`. */
 export function dialRemote(remote: string): Socket {

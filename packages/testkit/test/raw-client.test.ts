@@ -9,6 +9,7 @@ const REPLY = '{"id":1,"result":["OVN_Northbound"],"error":null}';
 test.each([
   ["on its own", [PROBE, REPLY]],
   ["in one packet with the reply", [PROBE + REPLY]],
+  ["directly after the reply", [REPLY + PROBE]],
 ])("an inactivity probe %s is not taken for the reply", async (_name, packets) => {
   // The server sends its next packet whenever the client has written.
   await using server = createServer((socket) => {
