@@ -4,16 +4,16 @@
  * the machine.
  */
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { findScenario, sweep } from "@ovnha/simulator";
 import { bundle } from "@ovnha/testkit/bundle";
-import { builtShipped, SHIPPED_MODULE } from "../packages/simulator/src/edge/shipped.ts";
 import { OVNHA, runChild } from "./support/programs.ts";
 import { median, type Row, verdict } from "./support/table.ts";
 
-/** It uses names that the built package does not export. A bundle has no scenario files beside it, so it carries them. */
-const CHILD = await bundle(new URL("children/simulate.mjs", import.meta.url), "esm", async () => ({
-  plugins: [{ name: "scenarios", load: { filter: { id: SHIPPED_MODULE }, handler: builtShipped } }],
-}));
+/** It uses names that the built package does not export. */
+const CHILD = await bundle(new URL("children/simulate.mjs", import.meta.url));
+/** The bundle has no scenario files beside it, so it gets this one's text. */
+const MIXED_FAULTS = new URL("../packages/simulator/scenarios/s25-swizzle.yaml", import.meta.url);
 const FIRST_ANSWER_ROUNDS = 7;
 
 const alone = (promise: string, ours: string, bar: string, isKept: boolean): Row => ({
@@ -45,7 +45,7 @@ function beside(row: Pick<Row, "promise" | "rival">, rounds: readonly Round[], t
 
 export async function run(): Promise<Row[]> {
   const idle = runChild<number[]>(CHILD, ["idle"]);
-  const events = runChild<Round[]>(CHILD, ["events"]);
+  const events = runChild<Round[]>(CHILD, ["events", readFileSync(MIXED_FAULTS, "utf8")]);
   const firstAnswers = Array.from({ length: FIRST_ANSWER_ROUNDS }, () => ({
     ours: programMs(OVNHA, "sim", "plan", "--seeds", "1"),
     bare: programMs("-e", "0"),

@@ -1,5 +1,5 @@
 // The simulator's promises, measured in a program of its own: prints one line of JSON. `simulate.mjs WHAT [ARGUMENT]`.
-import { findScenario, parseScenario, simulate } from "@ovnha/simulator";
+import { parseScenario, simulate } from "@ovnha/simulator";
 import { finish, prepareWorld } from "@ovnha/simulator/internal/core";
 
 const [what, argument] = process.argv.slice(2);
@@ -46,7 +46,7 @@ function bareLoop(count) {
  * the bare loop.
  */
 function events() {
-  const mixed = findScenario("s25");
+  const mixed = parseScenario(argument);
   const round = (from, to) => {
     let count = 0;
     for (let seed = from; seed < to; seed++) count += simulate(mixed, { seed, trace: "none" }).events;
