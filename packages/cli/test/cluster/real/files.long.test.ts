@@ -133,7 +133,7 @@ describe("files and identities", { timeout: 180_000 }, () => {
     await using lab = await start();
     await using other = await startCluster({ members: 3, schema: SCHEMAS.northbound });
     const own = ALL.map((index) => serverOf(lab.cluster, index));
-    lab.name([{ ...own[0], remote: own[1]?.remote }, ...own.slice(1)]);
+    lab.name([{ ...own[0], remote: own[1]?.remote }, { ...own[1], remote: own[0]?.remote }, own[2] ?? {}]);
     expect(await lab.found("two-servers")).toMatchObject({ members: ["m0"] });
     for (const count of [1, 3]) {
       lab.name([...own, ...ALL.slice(0, count).map((index) => serverOf(other, index))]);
